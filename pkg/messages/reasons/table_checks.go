@@ -16,12 +16,13 @@ func checkEntries() []Entry {
 			Do:   []string{"Check the server, --context and --kubeconfig with: kubectl cluster-info"},
 		},
 		{
-			Code:    "MSSQL5002",
-			Name:    "KubernetesTooOld",
-			Title:   "Kubernetes too old",
-			Summary: "The CRDs use validation rules that this version of Kubernetes does not support.",
-			Look:    nil,
-			Do:      []string{"Upgrade the cluster to the version in the message, or newer."},
+			Code:  "MSSQL5002",
+			Name:  "KubernetesTooOld",
+			Title: "Kubernetes too old",
+			Summary: "The operator's custom resource definitions (CRDs) use validation rules that this version of " +
+				"Kubernetes does not support.",
+			Look: nil,
+			Do:   []string{"Upgrade the cluster to the version in the message, or newer."},
 		},
 		{
 			Code:  "MSSQL5003",
@@ -110,8 +111,8 @@ func checkEntries() []Entry {
 			Code:  "MSSQL5012",
 			Name:  "OtherOperator",
 			Title: "Two operators for a namespace",
-			Summary: "Another operator watches the same namespaces. Both change the same pods and undo each other's " +
-				"changes. The data stays safe.",
+			Summary: "Another operator watches the same namespaces. The two operators change the same pods and undo " +
+				"each other's changes. The data stays safe.",
 			Look: nil,
 			Do:   []string{"Uninstall one of the operators, or give them different --watch-namespaces."},
 		},
@@ -127,9 +128,9 @@ func checkEntries() []Entry {
 			Code:  "MSSQL5014",
 			Name:  "OpenShift",
 			Title: "OpenShift permissions missing",
-			Summary: "The installed operator is an old release, whose pods and servers set their own user ID. " +
-				"OpenShift rejects that. Upgrade the operator. Until then, their namespaces must be allowed to use " +
-				"the security context constraints nonroot-v2.",
+			Summary: "The installed operator is an old release, whose pods and servers set their own user ID, which " +
+				"OpenShift rejects. Upgrade the operator. Until then, allow the namespaces of the operator and the " +
+				"servers to use the security context constraints (SCC) nonroot-v2.",
 			Look: []string{"oc adm policy who-can use scc nonroot-v2"},
 			Do: []string{
 				"Ask an administrator to run the command in the message, for the operator's namespace and each " +
@@ -140,9 +141,9 @@ func checkEntries() []Entry {
 			Code:    "MSSQL5099",
 			Name:    "NotSeen",
 			Title:   "Check skipped",
-			Summary: "A check could not run, so its result is unknown. The message says what was denied.",
+			Summary: "A check could not run, so its result is unknown. The message says which permission was denied.",
 			Look:    nil,
-			Do:      []string{"Ask for the permission in the message, or check it yourself."},
+			Do:      []string{"Ask for the permission in the message, or do that check yourself."},
 		},
 		{
 			Code:    "MSSQL5101",
@@ -151,7 +152,7 @@ func checkEntries() []Entry {
 			Summary: "The cluster has no Deployment of the operator.",
 			Look:    nil,
 			Do: []string{
-				"Build its image and install it: kubectl mssql install --registry YOUR-REGISTRY --push",
+				"Build the operator's image and install it: kubectl mssql install --registry YOUR-REGISTRY --push",
 				"Or, with an image of the operator: kubectl mssql install --image IMAGE",
 			},
 		},
@@ -159,8 +160,8 @@ func checkEntries() []Entry {
 			Code:  "MSSQL5102",
 			Name:  "VersionSkew",
 			Title: "Plugin and operator versions differ",
-			Summary: "The plugin and the operator may be one minor version apart. " +
-				"Beyond that, requests may be refused, and values may be missing on the screen.",
+			Summary: "The plugin and the operator may be one minor version apart. Yours are further apart, so " +
+				"requests may be refused, and values may be missing on the screen.",
 			Look: []string{"kubectl mssql version"},
 			Do: []string{
 				"If the plugin is older, install the plugin of the operator's version.",
@@ -171,8 +172,8 @@ func checkEntries() []Entry {
 			Code:  "MSSQL5103",
 			Name:  "DefinitionMissing",
 			Title: "CRD missing",
-			Summary: "The API server does not serve availability groups or instances, because a CRD is missing or " +
-				"not established.",
+			Summary: "Kubernetes does not know availability groups or instances, because the custom resource " +
+				"definition (CRD) that defines them is missing or not yet in effect (Established).",
 			Look: []string{"kubectl describe crd sqlserveravailabilitygroups.kubectl-mssql.io"},
 			Do: []string{
 				"If the operator is installed, apply the CRDs again: kubectl mssql upgrade",
@@ -183,27 +184,30 @@ func checkEntries() []Entry {
 			Code:  "MSSQL5104",
 			Name:  "StoredVersionLost",
 			Title: "Stored version not defined",
-			Summary: "Objects are stored in a version that the CRD does not define (status.storedVersions). " +
-				"The next upgrade would lose them.",
+			Summary: "Kubernetes has stored objects in an API version that their custom resource definition (CRD) " +
+				"does not define. The next upgrade would lose these objects. The CRD lists the stored versions in " +
+				"status.storedVersions.",
 			Look: nil,
-			Do:   []string{"Rewrite all objects, then remove the version from status.storedVersions."},
+			Do: []string{"Write every object again, so that Kubernetes stores it in the current version. Then " +
+				"remove the old version from status.storedVersions."},
 		},
 		{
 			Code:  "MSSQL5105",
 			Name:  "PodsNotReady",
 			Title: "Operator not ready",
-			Summary: "No controller of the operator is ready, so there is no automatic failover, " +
-				"and changes of a spec have no effect. The servers keep running.",
+			Summary: "No pod of the operator is ready, so there is no automatic failover, and changes of a spec have " +
+				"no effect. The servers keep running.",
 			Look: []string{"kubectl get pods -A -l app.kubernetes.io/part-of=kubectl-mssql"},
 			Do:   []string{"Fix the cause in the message. For details: kubectl -n NAMESPACE describe pods"},
 		},
 		{
-			Code:    "MSSQL5106",
-			Name:    "NobodyLeads",
-			Title:   "No leader",
-			Summary: "No controller is the leader: the leader Lease is missing, or no controller has renewed it.",
-			Look:    nil,
-			Do:      []string{"Collect the controllers' logs: kubectl mssql report NAME"},
+			Code:  "MSSQL5106",
+			Name:  "NobodyLeads",
+			Title: "No leader",
+			Summary: "None of the operator's pods (controllers) is the leader, and only the leader acts on the " +
+				"servers. The Kubernetes Lease that records the leader is missing, or no controller has renewed it.",
+			Look: nil,
+			Do:   []string{"Collect the controllers' logs: kubectl mssql report NAME"},
 		},
 		{
 			Code:  "MSSQL5107",
@@ -218,12 +222,13 @@ func checkEntries() []Entry {
 			},
 		},
 		{
-			Code:    "MSSQL5108",
-			Name:    "SettingsUnknown",
-			Title:   "Installation options unknown",
-			Summary: "The installation has no record of its options, so `upgrade` cannot repeat them.",
-			Look:    nil,
-			Do:      []string{"Run `kubectl mssql upgrade` once with the same flags as before."},
+			Code:  "MSSQL5108",
+			Name:  "SettingsUnknown",
+			Title: "Installation options unknown",
+			Summary: "The cluster has no record of the flags with which the operator was installed, so `upgrade` " +
+				"cannot reuse them.",
+			Look: nil,
+			Do:   []string{"Run `kubectl mssql upgrade` once with the same flags as before."},
 		},
 		{
 			Code:    "MSSQL5109",
@@ -237,16 +242,16 @@ func checkEntries() []Entry {
 			Code:  "MSSQL5110",
 			Name:  "DefinitionOutdated",
 			Title: "CRD out of date",
-			Summary: "A CRD is older than the operator, and the API server drops the fields that it does not know: " +
-				"settings in them have no effect, and the operator cannot store its own data in them. " +
-				"Servers and failover work as with the older version.",
+			Summary: "A custom resource definition (CRD) is older than the operator, so the API server drops the " +
+				"fields that were added since. Your settings in those fields have no effect, and the operator cannot " +
+				"store its own data in them. Servers and failover work as with the older version.",
 			Look: []string{
 				"kubectl mssql version",
 				"kubectl get crd sqlserveravailabilitygroups.kubectl-mssql.io --show-managed-fields -o yaml",
 			},
 			Do: []string{
-				"Run `kubectl mssql upgrade`, or upgrade the installation that owns the CRDs, " +
-					"such as the Helm release without `crds: false`.",
+				"Run `kubectl mssql upgrade`, or upgrade the installation that owns the CRDs. With Helm, that is the " +
+					"release that does not set `crds: false`.",
 			},
 		},
 		{
@@ -257,7 +262,8 @@ func checkEntries() []Entry {
 				"failover until Kubernetes has replaced them, which takes about five minutes.",
 			Look: []string{"kubectl get pods -A -l app.kubernetes.io/part-of=kubectl-mssql -o wide"},
 			Do: []string{
-				"Delete one of the pods, and its successor prefers another node: kubectl -n NAMESPACE delete pod POD",
+				"Delete one of the pods, and Kubernetes prefers another node for the new one: kubectl -n NAMESPACE " +
+					"delete pod POD",
 				"If it returns to the same node, check the operator's node selector, affinity and tolerations.",
 			},
 		},
@@ -282,9 +288,9 @@ func checkEntries() []Entry {
 			Code:  "MSSQL5203",
 			Name:  "LeaseMissing",
 			Title: "Primary Lease missing",
-			Summary: "The Lease that records the primary is missing or unreadable. " +
-				"Without it the primary stops accepting writes. The operator recreates it for the replica that " +
-				"reports PRIMARY.",
+			Summary: "The Kubernetes Lease NAME-primary, which records which replica may write, is missing or " +
+				"unreadable. Without it the primary stops accepting writes. The operator recreates the Lease for the " +
+				"replica that reports the role PRIMARY.",
 			Look: []string{"kubectl get lease NAME-primary -o yaml"},
 			Do: []string{
 				"If the Lease does not come back, see the operator's log: kubectl mssql logs NAME --level error",
@@ -294,8 +300,8 @@ func checkEntries() []Entry {
 			Code:  "MSSQL5204",
 			Name:  "LeaseNotRenewed",
 			Title: "Primary Lease not renewed",
-			Summary: "The primary does not renew its Lease: its instance manager cannot reach the API server, " +
-				"or the primary is down.",
+			Summary: "The primary does not renew the Kubernetes Lease that records which replica may write. Either " +
+				"its instance manager cannot reach the API server, or the primary is down.",
 			Look: nil,
 			Do:   []string{"See which of the two it is: kubectl mssql status NAME"},
 		},
@@ -303,24 +309,24 @@ func checkEntries() []Entry {
 			Code:  "MSSQL5205",
 			Name:  "NoWriteLease",
 			Title: "No write lease",
-			Summary: "The group has no working write lease (Msg 47116), the timer that stops a primary that is cut " +
-				"off. So if the primary stops responding, the operator does not fail over until it has proof that " +
-				"the server has stopped.",
+			Summary: "The group has no working write lease (Msg 47116). That is the timer in SQL Server that stops a " +
+				"primary from writing when it is cut off. So if the primary stops responding, the operator does not " +
+				"fail over until it has proof that the server has stopped.",
 			Look: nil,
 			Do: []string{
 				"If the primary's node is powered off: " +
 					"kubectl taint node NODE node.kubernetes.io/out-of-service=nodeshutdown:NoExecute",
 				nodeGone,
-				"For the long term, create a new group on a newer SQL Server and move the data. " +
-					"If Standard edition has refused the write lease, that group needs Enterprise.",
+				"For the long term, create a new group on a newer SQL Server and move the data. If Standard edition " +
+					"has refused the write lease, the new group needs Enterprise edition.",
 			},
 		},
 		{
 			Code:  "MSSQL5206",
 			Name:  "CertificateEnds",
 			Title: "Certificate expires soon",
-			Summary: "The operator renews certificates in the last third of their life. " +
-				"This one is closer to its end and has not been renewed.",
+			Summary: "A certificate expires soon and has not been renewed. The operator should already have renewed " +
+				"it, because it does that in the last third of a certificate's life.",
 			Look: nil,
 			Do: []string{
 				"See the operator's log: kubectl mssql logs NAME --level error",
@@ -339,22 +345,26 @@ func checkEntries() []Entry {
 			Code:  "MSSQL5208",
 			Name:  "BudgetMissing",
 			Title: "Evictions not limited",
-			Summary: "The group has no PodDisruptionBudget, or a sidecar keeps pods Pending, " +
-				"so a drain may evict several replicas at once.",
+			Summary: "Draining nodes may stop several replicas at once. Either the group has no PodDisruptionBudget, " +
+				"which limits such evictions, or a sidecar container has never started. Its pod then counts as " +
+				"Pending, and the budget does not protect a Pending pod.",
 			Look: nil,
 			Do: []string{
 				"The operator creates the budget. If it does not, see its log: kubectl mssql logs NAME --level error",
 			},
 		},
 		{
-			Code:    "MSSQL5209",
-			Name:    "ReplicasShareNode",
-			Title:   "Replicas share a node",
-			Summary: "Several replicas run on one node. If that node is lost, so are they, and perhaps the quorum.",
-			Look:    []string{"kubectl get pods -o wide"},
+			Code:  "MSSQL5209",
+			Name:  "ReplicasShareNode",
+			Title: "Replicas share a node",
+			Summary: "Several replicas run on one node. If that node is lost, they all stop, and too few replicas " +
+				"may be left for a failover.",
+			Look: []string{"kubectl get pods -o wide"},
 			Do: []string{
-				"If a node is back and still tainted as out of service, remove the taint with the command in the hint.",
-				"If a node is free, status names the replica that can move there: kubectl mssql restart NAME REPLICA",
+				"If a node is back and still tainted as out of service, remove the taint with the command that check " +
+					"prints as a hint.",
+				"If a node is free, status names the replica that can move there. Restart that replica to move it: " +
+					"kubectl mssql restart NAME REPLICA",
 				"Add nodes, or remove what keeps the scheduler from spreading the pods: affinity, a node selector, " +
 					"or the zones of the volumes.",
 			},
@@ -384,9 +394,9 @@ func checkEntries() []Entry {
 			Code:  "MSSQL5212",
 			Name:  "EditionNotForProduction",
 			Title: "Edition not for production",
-			Summary: "The Developer editions are licensed for development and testing only. " +
-				"Evaluation expires after 180 days. Web and Express have no availability groups, " +
-				"and those of Standard are a preview.",
+			Summary: "The Developer editions are licensed for development and testing only. Evaluation expires after " +
+				"180 days. Web and Express have no availability groups. The operator's support for groups on " +
+				"Standard is a preview.",
 			Look: nil,
 			Do: []string{
 				"For production, create a group with --edition Enterprise or --edition EnterpriseCore. " +
@@ -394,9 +404,11 @@ func checkEntries() []Entry {
 				"spec.edition is immutable. To change it, delete the group or instance and apply it again with the " +
 					"new edition. The data stays on its volumes, and the servers are down in between. " +
 					"If it has spec.deletionProtection, set that to false first.",
-				"Before you delete it, keep the certificate authority that its clients trust: " +
+				"Before you delete the resource, keep its certificate authority, which clients trust, from being " +
+					"deleted with it: " +
 					`kubectl patch secret NAME-ca --type merge -p '{"metadata":{"ownerReferences":null}}'`,
-				"A group cannot change to or from Standard in this way. It needs a cutover to a new group.",
+				"A group cannot change to or from Standard in this way. Create a new group with the other edition, " +
+					"and cut over to it.",
 			},
 		},
 		{
@@ -404,7 +416,7 @@ func checkEntries() []Entry {
 			Name:  "NoMemoryLimit",
 			Title: "No memory limit",
 			Summary: "Without a limit, SQL Server can use 80 % of its node's memory, and its pod is among the first " +
-				"that the kubelet evicts.",
+				"that Kubernetes evicts when the node runs short of memory.",
 			Look: nil,
 			Do: []string{
 				"Set a limit: kubectl mssql resize NAME --memory SIZE",
@@ -437,10 +449,10 @@ func checkEntries() []Entry {
 			Code:  "MSSQL5216",
 			Name:  "NoEvictionAllowed",
 			Title: "No pod can be evicted",
-			Summary: "The PodDisruptionBudget allows no eviction of a ready pod now, so a drain waits. " +
-				"Either a pod is not ready, or a synchronous replica is catching up and could not take over. " +
-				"For a replica that is catching up, the operator holds evictions for at most 10 minutes after all " +
-				"pods are ready. Kubernetes also refuses to evict a pod that a second PodDisruptionBudget selects.",
+			Summary: "A node drain has to wait, because the group's PodDisruptionBudget lets Kubernetes evict no " +
+				"ready pod now. Either a pod is not ready, or a synchronous replica is catching up and could not " +
+				"take over. In the second case, the operator blocks evictions for at most 10 minutes after all pods " +
+				"are ready. A drain also waits if a second PodDisruptionBudget selects the pod.",
 			Look: []string{"kubectl mssql status NAME", "kubectl describe pdb NAME", "kubectl get pdb"},
 			Do: []string{
 				"Wait until every replica is synchronized, or fix the replica that status names.",
@@ -463,15 +475,15 @@ func checkEntries() []Entry {
 			Code:  "MSSQL5218",
 			Name:  "RecoveryKeyNotSaved",
 			Title: "Recovery key not saved",
-			Summary: "The recovery key decrypts the logins, jobs and certificates in the backup store, and no user " +
-				"has confirmed that a copy of it exists outside the cluster. If the key is lost with the cluster, " +
-				"encrypted backups and databases that use TDE cannot be restored, and logins lose their passwords. " +
-				"So until you confirm, the operator turns on no encryption, and a new server with " +
-				"spec.backup.encryption takes no backups.",
+			Summary: "No user has confirmed that a copy of the recovery key exists outside the cluster. This key " +
+				"decrypts the logins, jobs and certificates in the backup store. If it is lost with the cluster, " +
+				"encrypted backups and databases that use Transparent Data Encryption (TDE) cannot be restored, and " +
+				"logins lose their passwords. So until you confirm, the operator turns on no encryption, and a new " +
+				"server with spec.backup.encryption takes no backups.",
 			Look: nil,
 			Do: []string{
 				"Print the key, and store it outside the cluster and the backup store: kubectl mssql backup key NAME",
-				"Then record that: kubectl mssql backup key NAME --saved",
+				"Then confirm that you have saved it: kubectl mssql backup key NAME --saved",
 			},
 		},
 		{
@@ -480,7 +492,7 @@ func checkEntries() []Entry {
 			Title: "A rebuild would start empty",
 			Summary: "If the cluster is lost and the same manifest is applied again, the server starts without its " +
 				"databases, and applications can write to it. With spec.backup.ifArchiveExists set to Restore, it " +
-				"restores its backups first. With Wait, it stays closed until a person decides.",
+				"restores its backups first. With Wait, it accepts no clients until you change that field.",
 			Do: []string{
 				"Set the field, which restarts nothing: " +
 					"kubectl mssql backup configure NAME --backup-if-archive-exists Restore",
@@ -502,23 +514,24 @@ func checkEntries() []Entry {
 			Code:  "MSSQL5220",
 			Name:  "IntegrityUnchecked",
 			Title: "No recent integrity check",
-			Summary: "Neither a restore test nor DBCC CHECKDB on the primary has covered a database in 14 days, " +
-				"or the primary does not report that. Damage can stay unnoticed until the last intact " +
-				"backup has expired.",
+			Summary: "A database has had no integrity check in 14 days, neither in a restore test nor with DBCC " +
+				"CHECKDB on the primary, or the primary does not report such a check. Without checks, corruption can " +
+				"stay unnoticed until the last intact backup has expired.",
 			Look: nil,
 			Do: []string{
 				"Run DBCC CHECKDB on the primary in a weekly job; PHYSICAL_ONLY is faster.",
-				"Or raise spec.backup.restoreTest.maxSize, and run: kubectl mssql backup test NAME",
+				"Or raise spec.backup.restoreTest.maxSize, because restore tests skip larger databases, and run a " +
+					"test: kubectl mssql backup test NAME",
 			},
 		},
 		{
 			Code:  "MSSQL5230",
 			Name:  "BeyondEdition",
 			Title: "More resources than the edition uses",
-			Summary: "The servers get more CPU or memory than their edition of SQL Server can use. The edition's " +
-				"memory limit covers only the buffer pool, so check warns only above one and a half times that " +
-				"limit. The edition Enterprise uses at most 20 cores, because it is the one with the Server + CAL " +
-				"license. EnterpriseCore has no limit.",
+			Summary: "The servers get more CPU or memory than their edition of SQL Server can use. For memory, check " +
+				"warns only above one and a half times the edition's limit, because that limit covers only the data " +
+				"cache (buffer pool). For CPU, the edition Enterprise, which has the Server + CAL license, uses at " +
+				"most 20 cores. EnterpriseCore has no limit.",
 			Look: nil,
 			Do: []string{
 				"Give the servers less: kubectl mssql resize NAME --cpu CPUS --memory SIZE",
@@ -529,10 +542,11 @@ func checkEntries() []Entry {
 			Code:  "MSSQL5231",
 			Name:  "AutoClose",
 			Title: "Database with AUTO_CLOSE",
-			Summary: "SQL Server closes a database with AUTO_CLOSE when its last session ends, and each time clears " +
-				"the plan cache of the whole server. The operator's backups reopen the database every 30 seconds, " +
-				"and several of its checks skip the database. Express turns the option on in each new database. The " +
-				"operator turns it off only in databases that it creates or restores.",
+			Summary: "A database has the option AUTO_CLOSE, so SQL Server closes it when its last session ends. Each " +
+				"time, that clears the cached query plans of the whole server. This happens often, because the " +
+				"operator's backups reopen the database every 30 seconds. Several of the operator's checks also skip " +
+				"the database. Express edition turns the option on in each new database, and the operator turns it " +
+				"off only in databases that it creates or restores.",
 			Look: nil,
 			Do:   []string{"Run for each database: ALTER DATABASE … SET AUTO_CLOSE OFF"},
 		},
@@ -553,12 +567,13 @@ func checkEntries() []Entry {
 			Code:  "MSSQL5234",
 			Name:  "PaidWitness",
 			Title: "Witness with a paid edition",
-			Summary: "The witness has no databases, but runs the group's edition, so it may need a license of its own. " +
-				"Microsoft allows the free edition Express for it. The edition of an existing witness cannot change.",
+			Summary: "The witness has no databases, but runs the group's edition, so it may need a license of its " +
+				"own. Microsoft allows the free edition Express for it. The edition of an existing witness cannot " +
+				"change.",
 			Look: nil,
 			Do: []string{
 				"Remove the witness, if it is the third replica: kubectl mssql scale NAME --replicas 2",
-				"Delete its PVC, and add it to spec.replicas again with the edition Express. " +
+				"Then delete its PVC, and add the witness to spec.replicas again with the edition Express. " +
 					"docs/tasks/witness.md has the commands.",
 				"If the spec already says Express, the operator is too old to know that field. Upgrade it.",
 			},
@@ -572,9 +587,10 @@ func checkEntries() []Entry {
 			Look: nil,
 			Do: []string{
 				"Set spec.deletionProtection to true. No server restarts. The API server then refuses to delete the " +
-					"resource, except with its namespace or its CRD.",
-				"If the field is set but has no effect, a cluster administrator restores its admission policy with " +
-					"the tool that has installed the operator, such as: kubectl mssql upgrade",
+					"resource. Deleting its namespace or its CRD still removes it.",
+				"If the field is set but has no effect, the admission policy that enforces it is missing. A cluster " +
+					"administrator restores the policy with the tool that has installed the operator, such as: " +
+					"kubectl mssql upgrade",
 			},
 		},
 		{
@@ -587,19 +603,22 @@ func checkEntries() []Entry {
 			Look: nil,
 			Do: []string{
 				`Add traceflag.traceflag0: "15608" to spec.mssqlConf, or use the next free number in the key. ` +
-					"This restarts the servers. DBCC TRACEON does not end the threads that exist.",
+					"This restarts the servers. Setting the flag with DBCC TRACEON is not enough, because the " +
+					"existing threads stay.",
 			},
 		},
 		{
 			Code:  "MSSQL5246",
 			Name:  "PairWithoutWitness",
 			Title: "Two replicas without a witness",
-			Summary: "Since SQL Server 2017 CU1, Microsoft does not support two synchronous replicas without a witness " +
-				"under the cluster type EXTERNAL. The operator runs such a group, but relies on its primary changing " +
-				"the configuration alone. If SQL Server refuses that, writes stop while either replica is down.",
+			Summary: "Since SQL Server 2017 CU1, Microsoft does not support two synchronous replicas without a " +
+				"witness under the cluster type EXTERNAL. The operator runs such a group, but when one replica is " +
+				"down, the primary must change the group's configuration alone. If SQL Server refuses that, writes " +
+				"stop until both replicas are up.",
 			Look: nil,
 			Do: []string{
-				"Add a witness, which can run the free edition Express. docs/tasks/witness.md has the entry.",
+				"Add a witness, which can run the free edition Express. docs/tasks/witness.md shows what to add to " +
+					"spec.replicas.",
 				"Or add a third synchronous replica: kubectl mssql scale NAME --replicas 3",
 			},
 		},
@@ -607,10 +626,11 @@ func checkEntries() []Entry {
 			Code:  "MSSQL5250",
 			Name:  "ServicePrincipalMissing",
 			Title: "Name missing from the keytab",
-			Summary: "The keytab lacks a service principal name (SPN) under which clients can reach the server. A " +
-				"client asks Active Directory for a ticket for MSSQLSvc/HOST:PORT, with the host and port of its " +
-				"connection string. Its Windows login fails unless the keytab has that name with the newest key " +
-				"version. A name that no client uses can stay missing.",
+			Summary: "The keytab, the file with the server's Kerberos keys, lacks a service principal name (SPN) " +
+				"under which clients can reach the server. A client asks Active Directory for a ticket for " +
+				"MSSQLSvc/HOST:PORT, with the host and port of its connection string. The client's Windows login " +
+				"fails unless the keytab has that name with the newest key version. A name that no client uses can " +
+				"stay missing.",
 			Look: []string{"kubectl mssql check NAME"},
 			Do: []string{
 				"Register the name for the account of spec.activeDirectory, and for no other. " +
@@ -628,8 +648,8 @@ func checkEntries() []Entry {
 			Name:  "AccountLookUpFails",
 			Title: "Server does not find its account",
 			Summary: "The pod finds no domain controller, or SQL Server cannot look up its own account in Active " +
-				"Directory. It cannot create or copy Windows logins, and they may not be able to log in. " +
-				"SQL logins and failovers are not affected.",
+				"Directory. So Windows logins cannot be created or copied on this server, and their users may not be " +
+				"able to log in. SQL logins and failovers are not affected.",
 			Look: []string{"kubectl mssql logs NAME"},
 			Do: []string{
 				"Unless the DNS of the pods has the SRV records of the domain, " +
@@ -637,11 +657,11 @@ func checkEntries() []Entry {
 					"hostAliases cannot supply such records.",
 				"If the short name of the domain is not the first part of the realm, " +
 					"set spec.activeDirectory.shortName.",
-				"Check that the pod resolves the domain, its short name and the addresses of its controllers, " +
-					"and reaches ports 88, 389 and 3268 of those.",
+				"Check that the pod resolves the domain, its short name and the addresses of its controllers, and " +
+					"reaches ports 88, 389 and 3268 of the controllers.",
 				"Check that the clocks differ by less than five minutes, and that the account is not locked.",
-				"If the password has changed before the keytab, add the new key version and run: " +
-					"kubectl mssql restart NAME",
+				"If the account's password has changed and the keytab has only the old key, add the new key version " +
+					"to the keytab, and restart: kubectl mssql restart NAME",
 			},
 		},
 	}

@@ -34,9 +34,8 @@ func healthyEntries() []Entry {
 			Code:  "MSSQL0004",
 			Name:  "ResizeComplete",
 			Title: "Volumes resized",
-			Summary: "Every volume has at least the size that the spec asks for. " +
-				"The message names volumes that are larger, and PVCs that are left from volumes that the spec no " +
-				"longer has.",
+			Summary: "Every volume has at least the size that the spec asks for. The message names volumes that are " +
+				"larger, and PVCs that remain after their volumes were removed from the spec.",
 			Do: nothing,
 		},
 		{
@@ -86,11 +85,11 @@ func healthyEntries() []Entry {
 			Look:    []string{"kubectl describe pvc data-REPLICA"},
 			Do: []string{
 				"No action needed: the operator continues by itself.",
-				"Some CSI drivers grow the file system only when the volume is mounted. " +
-					"The operator then replaces the pod after three minutes, secondaries first.",
-				"If the message quotes an error of the CSI driver, fix its cause. " +
-					"A driver that cannot expand a volume in use needs another StorageClass: " +
-					"kubectl mssql resize NAME --storage-class CLASS",
+				"Some CSI drivers grow the file system only when the volume is mounted. With such a driver, the " +
+					"operator replaces each pod after three minutes, secondaries first.",
+				"If the message quotes an error of the CSI driver, fix its cause. If the driver cannot expand a " +
+					"volume that is in use, move to another StorageClass: kubectl mssql resize NAME --storage-class " +
+					"CLASS",
 			},
 		},
 		{
@@ -104,7 +103,7 @@ func healthyEntries() []Entry {
 			},
 			Look: []string{"kubectl mssql status NAME"},
 			Do: []string{
-				"Until then there is no failover and no repair, and pods that terminate are not recreated.",
+				"Until you resume, there is no failover and no repair, and pods that terminate are not recreated.",
 			},
 			Meaning: Meaning{
 				Impact:        ReplicaOut,
@@ -165,8 +164,8 @@ func healthyEntries() []Entry {
 			Code:  "MSSQL0041",
 			Name:  "NodeDraining",
 			Title: "Node is being drained",
-			Summary: "A pod is on a node that is cordoned, or that an autoscaler is about to remove. " +
-				"The operator moves the primary to a replica on a node that stays.",
+			Summary: "A pod is on a node that is cordoned (closed to new pods, usually for maintenance), or that an " +
+				"autoscaler is about to remove. The operator moves the primary to a replica on a node that stays.",
 			Look: follow,
 			Do:   nothing,
 		},
@@ -174,16 +173,18 @@ func healthyEntries() []Entry {
 			Code:  "MSSQL0042",
 			Name:  "DrainWaits",
 			Title: "Drain blocked",
-			Summary: "A node cannot be drained yet: the primary cannot move off it, or the PodDisruptionBudget " +
-				"allows no eviction. The message says why. No data is at risk. After 10 minutes with the same cause, " +
-				"the operator lets evictions continue. It never allows the eviction of the last synchronized replica.",
+			Summary: "A node cannot be drained (emptied of its pods) yet. Either the primary cannot move off it, or " +
+				"the group's PodDisruptionBudget allows no eviction. The message says why. No data is at risk. After " +
+				"10 minutes with the same cause, the operator lets evictions continue, but never that of the last " +
+				"synchronized replica.",
 			Steps: []Step{
 				byHand("If a replica is unhealthy, repair it. The drain then continues", dependsOnError),
 				do("Give up the drain", kubectlForCluster("uncordon", "NODE")),
 			},
 			Look: []string{"kubectl mssql status NAME -v", "kubectl describe pdb NAME"},
 			Do: []string{
-				"If the primary moves only on request: kubectl mssql failover NAME --to REPLICA",
+				"If the operator does not move the primary by itself, switch over: kubectl mssql failover NAME --to " +
+					"REPLICA",
 				"To take the pod off its node at once, even if writes stop: kubectl delete pod REPLICA",
 			},
 			Meaning: Meaning{
@@ -231,7 +232,8 @@ func environmentEntries() []Entry {
 				do("Remove the cause, and have the operator try again", retrySetup),
 			},
 			Do: []string{
-				"The operator carries out each request once. For a further try, change the id in the annotation.",
+				"To try once more, run that command with another id, such as again-2. The operator carries out each " +
+					"id only once.",
 			},
 			Meaning: Meaning{
 				Impact:     ReplicaOut,
@@ -253,7 +255,8 @@ func environmentEntries() []Entry {
 				do("When the cause is removed, have the operator try again at once", retrySetup).then(),
 			},
 			Do: []string{
-				"The operator carries out each request once. For a further try, change the id in the annotation.",
+				"To try once more, run that command with another id, such as again-2. The operator carries out each " +
+					"id only once.",
 			},
 			Meaning: Meaning{
 				Impact:  ReplicaOut,
@@ -451,7 +454,8 @@ func environmentEntries() []Entry {
 			Look: []string{"kubectl describe pvc data-REPLICA"},
 			Do: []string{
 				"If the PVC has no StorageClass, make one the cluster's default, or set " +
-					"spec.storage.storageClassName. An instance must be created again to change that field.",
+					"spec.storage.storageClassName. To change that field of a standalone instance, you must create " +
+					"the instance again.",
 				"If the PVC has the wrong StorageClass, correct the spec in the same way. " +
 					"Then delete the PVC, but only while it is Pending: kubectl delete pvc data-REPLICA",
 			},
@@ -467,8 +471,8 @@ func environmentEntries() []Entry {
 			Name:  "ExpansionUnsupported",
 			Title: "Volumes cannot be resized",
 			Summary: "A volume cannot grow. Its StorageClass does not allow expansion, a quota refuses the larger " +
-				"size, or it shares a file system with other data. " +
-				"The operator keeps trying, and continues within a minute after the cause is gone.",
+				"size, or the volume shares a file system with other data. The operator keeps trying, and continues " +
+				"within a minute after the cause is gone.",
 			Steps: []Step{
 				do("If the CSI driver supports expansion, allow it in the StorageClass",
 					kubectlForCluster("patch", "storageclass", "CLASS", "-p", `{"allowVolumeExpansion":true}`)),
@@ -500,8 +504,8 @@ func environmentEntries() []Entry {
 			},
 			Look: []string{"kubectl mssql status NAME -v"},
 			Do: []string{
-				"If Velero has restored the pods, wait until it has finished, and then delete them. " +
-					"Their volumes stay.",
+				"Pods that Velero has restored have no owner, so they cause this too. Wait until Velero has " +
+					"finished, and then delete those pods. Their volumes stay.",
 			},
 			Meaning: Meaning{
 				Impact:     ChangeWaits,
@@ -525,7 +529,8 @@ func environmentEntries() []Entry {
 			},
 			Look: []string{"kubectl get nodes"},
 			Do: []string{
-				"Never remove the finalizer of a VolumeAttachment: two servers could then destroy the volume.",
+				"Never remove the finalizer of a VolumeAttachment to shorten the wait. Two servers could then write " +
+					"to the volume at once, and destroy it.",
 				"If the machine is certainly powered off, the status shows a command that shortens the wait.",
 			},
 			Meaning: Meaning{
@@ -598,8 +603,8 @@ func environmentEntries() []Entry {
 			Name:  "WitnessNeedsZero",
 			Title: "Required secondary beside a witness",
 			Summary: "The spec requires that a secondary confirms each commit, but this SQL Server allows no such " +
-				"requirement in a group with a witness (Msg 47108). If the requirement was there first, the witness " +
-				"cannot join. If the witness was there first, the requirement is not in force, and the primary " +
+				"requirement in a group with a witness (Msg 47108). If the group had the requirement first, the " +
+				"witness cannot join. If the witness joined first, the requirement has no effect, so the primary " +
 				"commits alone when its secondary is lost. The operator never lowers the requirement by itself.",
 			Steps: []Step{
 				do("If the witness cannot join, set spec.requiredSynchronizedSecondariesToCommit to 0 until it has",
@@ -609,7 +614,7 @@ func environmentEntries() []Entry {
 					kubectl("edit", atKind, atServer)),
 			},
 			Do: []string{
-				"To keep the durability, replace the witness by a third synchronous replica. " +
+				"To keep the requirement, replace the witness with a third synchronous replica. " +
 					"docs/tasks/witness.md shows how to remove a witness.",
 			},
 			Meaning: Meaning{
@@ -630,8 +635,9 @@ func environmentEntries() []Entry {
 				do("If the witness has not joined, remove it", plugin("scale", atServer, "--replicas", "1")),
 			},
 			Do: []string{
-				"To remove a witness that has joined, first add a SynchronousCommit replica, because the removal " +
-					"needs a second vote. When that replica is synchronized, scale to one replica, which removes both.",
+				"To remove a witness that has joined, first add a SynchronousCommit replica, because a second " +
+					"replica must accept the removal. When the new replica is synchronized, scale to one replica, " +
+					"which removes both it and the witness.",
 			},
 			Meaning: Meaning{
 				Impact:     Impaired,
@@ -657,8 +663,9 @@ func environmentEntries() []Entry {
 				"If a SQLServerDatabase declares the database for this group, delete that object.",
 				"If the database has data and backups, create the other group with --restore-from and " +
 					"--restore-database. Drop the database here only after you have checked it there.",
-				"To keep it on one server, outside the group, set joinMode to Manual in its SQLServerDatabase, and " +
-					"list it in spec.ignoredDatabases. A failover leaves it behind.",
+				"To keep the database on one server, outside the group, set joinMode to Manual in its " +
+					"SQLServerDatabase, and list it in spec.ignoredDatabases. After a failover, the new primary does " +
+					"not have it.",
 				"For several databases on one server, use a standalone instance, or a group on Enterprise edition.",
 			},
 			Meaning: Meaning{
@@ -673,17 +680,17 @@ func environmentEntries() []Entry {
 			Name:  "EditionMismatch",
 			Title: "Edition does not fit the group",
 			Summary: "The resource was created again with another edition, and its volumes hold an availability " +
-				"group that this edition cannot run. " +
-				"Standard edition has only basic groups, and other editions only full ones. " +
-				"SQL Server cannot convert between them.",
+				"group that this edition cannot run. Standard edition runs only basic availability groups, and the " +
+				"other editions run only full ones. SQL Server cannot convert between them.",
 			Steps: []Step{
 				byHand("Create the resource again with its earlier edition and replicas, and keep its volumes. "+
 					"Follow \"Another edition\" in docs/tasks/upgrade-sql-server.md",
 					inOwnSystems).interrupting("clients are disconnected meanwhile"),
 			},
 			Do: []string{
-				"That page shows how to keep the CA when you delete the resource. Do not delete the PVCs.",
-				"To change the edition, create a standby group with the new one, and cut over. " +
+				"docs/tasks/upgrade-sql-server.md also shows how to keep the certificate authority when you delete " +
+					"the resource. Do not delete the PVCs.",
+				"To change the edition, create a standby group with the new edition, and cut over to it. " +
 					"docs/tasks/disaster-recovery.md shows how.",
 			},
 			Meaning: Meaning{
@@ -697,9 +704,10 @@ func environmentEntries() []Entry {
 			Name:  "FailoverUnproven",
 			Title: "No automatic failover on Standard edition",
 			Summary: "The operator cannot be sure that an automatic failover of this basic availability group is " +
-				"safe. Either SQL Server gives it no write lease, which stops an isolated primary, or its witness " +
-				"does not get the primary's configuration. " +
-				"The secondary still gets every commit, and switchovers and rollouts work.",
+				"safe. There are two possible causes. The group may have no write lease, the timer in SQL Server " +
+				"that stops a cut-off primary from writing. Or the witness does not receive the group's " +
+				"configuration from the primary. The secondary still gets every commit, and switchovers and rollouts " +
+				"work.",
 			Steps: []Step{
 				look("Check that a switchover on request is possible", plugin("failover", atServer, "--dry-run")),
 				byHand("For automatic recovery, move to a group on Enterprise edition, or to an instance with "+
@@ -707,8 +715,8 @@ func environmentEntries() []Entry {
 					inOwnSystems),
 			},
 			Do: []string{
-				"If the witness does not get the configuration, first rebuild it once: " +
-					"kubectl mssql reinit NAME REPLICA",
+				"If the witness does not get the configuration, first rebuild the witness once: kubectl mssql reinit " +
+					"NAME REPLICA",
 				"If the problem stays, send a bug report with the version of SQL Server.",
 				"When the primary is lost, follow the steps that this prints: kubectl mssql status NAME",
 			},
@@ -733,8 +741,8 @@ func environmentEntries() []Entry {
 			},
 			Do: []string{
 				"The instance manager needs its sysadmin login to rename the server.",
-				"If the pod's own volume is lost, delete this one and seed the replica again: " +
-					"kubectl mssql reinit NAME REPLICA",
+				"If the pod's own volume is lost, rebuild the replica. That deletes its current volume, and copies " +
+					"the databases again: kubectl mssql reinit NAME REPLICA",
 			},
 			Meaning: Meaning{
 				Impact:     ReplicaOut,
@@ -768,8 +776,8 @@ func environmentEntries() []Entry {
 				byHand("Restore the Secret of the CA from your copy", inOwnSystems),
 			},
 			Do: []string{
-				"Without a copy, delete the Secret to get a new CA. Each server uses it after its next restart, " +
-					"and clients then need the new ca.crt: kubectl delete secret NAME-ca",
+				"Without a copy, delete the Secret to get a new CA. Each server uses the new CA after its next " +
+					"restart, and clients then need the new ca.crt: kubectl delete secret NAME-ca",
 			},
 			Meaning: Meaning{
 				Impact:  SpecRefused,
@@ -816,9 +824,9 @@ func environmentEntries() []Entry {
 			Code:  "MSSQL1040",
 			Name:  "FilesOutsideVolumes",
 			Title: "Database files outside the volumes",
-			Summary: "A server has database files in a directory that is lost with its pod, such as /tmp. " +
-				"The message names the files. The operator does not replace that pod, but a drain or the loss of the " +
-				"node still destroys them.",
+			Summary: "A server has database files in a directory that is lost with its pod, such as /tmp. The " +
+				"message names the files. The operator does not replace that pod, but a drain or the loss of the " +
+				"node still destroys the files.",
 			Steps: []Step{
 				do("Back up these databases now, and restore them with MOVE to /var/opt/mssql/data",
 					plugin("sql", atServer, "--replica", atReplica)),
@@ -827,7 +835,7 @@ func environmentEntries() []Entry {
 			},
 			Do: []string{
 				"If you do not need these databases, drop them.",
-				"To give up the files, which loses their data: kubectl mssql restart NAME",
+				"To discard the files and lose their data, restart: kubectl mssql restart NAME",
 			},
 			Meaning: Meaning{
 				Impact:  Impaired,
@@ -838,16 +846,16 @@ func environmentEntries() []Entry {
 			Code:  "MSSQL1021",
 			Name:  "SettingsIgnored",
 			Title: "Settings without effect",
-			Summary: "Some settings of the spec have no effect, or only part of it. " +
-				"The message names them, and says why. The servers work either way.",
+			Summary: "Some settings of the spec have no effect, or only a partial one. The message names them, and " +
+				"says why. The servers work either way.",
 			Steps: []Step{
 				do("Remove the setting, or change the setting that overrides it. Do not remove deletionProtection",
 					kubectl("edit", atKind, atServer)),
 			},
 			Look: []string{"kubectl mssql status NAME -v"},
 			Do: []string{
-				"If the message names deletionProtection, its admission policy is missing. " +
-					"A cluster administrator restores it with the tool that installed the operator, such as: " +
+				"If the message names deletionProtection, the admission policy that enforces this field is missing. " +
+					"A cluster administrator restores the policy with the tool that installed the operator, such as: " +
 					"kubectl mssql upgrade",
 			},
 			Meaning: Meaning{

@@ -31,28 +31,32 @@ func failoverEntries() []Entry {
 			},
 			Do: []string{
 				"Last resort, with data loss: kubectl mssql failover NAME --to REPLICA --allow-data-loss",
-				"If no replica can come back or be forced, make sure that the old primary stays off. " +
-					"Then recover a new group from the backups, or move the copy that the message names, " +
-					"which may be newer:",
+				"If no replica can come back or be forced, make sure that the old primary stays off. Then recover a " +
+					"new group from the backups. Or move the databases of the replica that the message names, which " +
+					"may be newer than the backups, to a new group as follows:",
 				"The message may name only some databases. Look up all of them in sys.databases: " +
 					"kubectl mssql sql NAME --replica REPLICA",
-				"Leave alone a copy that is REVERTING or INITIALIZING in sys.dm_hadr_database_replica_states. " +
-					"It may not open, so use the backups or another replica's copy.",
-				"A database with a replica_id is still in the group. Take it out: " +
+				"Leave alone a copy that is REVERTING or INITIALIZING in sys.dm_hadr_database_replica_states. You " +
+					"may be unable to bring it online, so use the backups or another replica's copy.",
+				"A database that has a replica_id in sys.databases is still in the group. Take it out: " +
 					`kubectl mssql sql NAME --replica REPLICA -Q "ALTER DATABASE [DB] SET HADR OFF"`,
-				"If SQL Server refuses that, drop the availability group there with T-SQL, which keeps the databases.",
-				"Open each database. It can then never join this group again. " +
-					"One whose seeding had not ended does not open: " +
+				"If SQL Server refuses that, drop the availability group on that replica with T-SQL, which keeps the " +
+					"databases.",
+				"Bring each database online. It can then never join this group again. This fails for a database that " +
+					"was still being copied (seeded) to the replica: " +
 					`kubectl mssql sql NAME --replica REPLICA -Q "RESTORE DATABASE [DB] WITH RECOVERY"`,
-				"If several replicas have a copy, open each, and continue with the one that has the newest rows.",
-				"Back it up: kubectl mssql sql NAME --replica REPLICA -Q " +
+				"If several replicas have a copy, bring each online, and continue with the one that has the newest " +
+					"rows.",
+				"Back up each database: kubectl mssql sql NAME --replica REPLICA -Q " +
 					`"BACKUP DATABASE [DB] TO DISK = '/var/opt/mssql/data/DB.bak' WITH COPY_ONLY, CHECKSUM"`,
 				"Fetch the file: kubectl cp -c mssql --retries 10 REPLICA:/var/opt/mssql/data/DB.bak DB.bak",
-				"With TDE, also run BACKUP CERTIFICATE with the private key there, and fetch both files. " +
-					"The import needs them in a Secret, which you name with --certificate-secret.",
+				"If the database uses Transparent Data Encryption (TDE), also run BACKUP CERTIFICATE with the " +
+					"private key on that replica, and fetch the certificate and key files. The import needs them in " +
+					"a Secret, which you name with --certificate-secret.",
 				"Create a new group with the options of the old one, but without its databases, and import the file: " +
 					"kubectl mssql database import NEW ./DB.bak",
-				"The file has no logins and jobs: keep the old volume until you have copied them.",
+				"The backup file has no logins and no SQL Server Agent jobs, so keep the old volume until you have " +
+					"copied them.",
 			},
 			Meaning: Meaning{
 				Impact:     WritesDown,
@@ -102,8 +106,8 @@ func failoverEntries() []Entry {
 			Do: []string{
 				"If SQL Server crashes or runs out of memory on each new primary, look for an application or a job " +
 					"that overloads it.",
-				"If each new primary becomes RESOLVING within seconds, its instance manager cannot renew the Lease " +
-					"that records the primary. Its log says why.",
+				"If each new primary loses its role (becomes RESOLVING) within seconds, its instance manager cannot " +
+					"renew the Kubernetes Lease that records the primary. The instance manager's log says why.",
 			},
 			Meaning: Meaning{
 				Impact:   Impaired,
@@ -116,9 +120,10 @@ func failoverEntries() []Entry {
 			Code:  "MSSQL2051",
 			Name:  "ServiceAccountRecreated",
 			Title: "The ServiceAccount was recreated",
-			Summary: "The ServiceAccount of the pods was deleted and created again. The API server refuses their old " +
-				"tokens until the kubelet renews them, which takes up to an hour. " +
-				"A pod with an old token cannot stay primary after a failover.",
+			Summary: "The ServiceAccount, with which the pods log in to the API server, was deleted and created " +
+				"again. The API server refuses the pods' old tokens until the kubelet renews them, which takes up to " +
+				"an hour. A pod with an old token cannot renew the Kubernetes Lease that records the primary, so it " +
+				"cannot stay primary after a failover.",
 			Steps: []Step{
 				byHand("Let the operator replace the pods. It takes one at a time, and the primary last", endsByItself),
 			},
@@ -144,12 +149,14 @@ func failoverEntries() []Entry {
 				openEndpointPort,
 			},
 			Do: []string{
-				"With two replicas, or if the secondaries respond but do not follow the primary, " +
-					"the operator promotes the current primary again, without data loss.",
-				"If most replicas are lost for longer, promote the current primary again yourself. " +
-					"Nothing is lost, because it was the last primary: kubectl mssql failover NAME --to PRIMARY " +
-					"--allow-data-loss=unlimited",
-				"With durability Required, that alone brings no writes back. Set spec.durability to Preferred first.",
+				"In two cases the operator ends the wait by itself, by promoting the current primary again without " +
+					"data loss. One is a group of two replicas. The other is that the secondaries respond, but are " +
+					"not connected to the primary.",
+				"If most replicas will stay down for long, promote the current primary again yourself, with its name " +
+					"for PRIMARY. Despite the flag, nothing is lost, because this replica was the last primary: " +
+					"kubectl mssql failover NAME --to PRIMARY --allow-data-loss=unlimited",
+				"If spec.durability is Required, commits still wait for a secondary after that promotion. So set it " +
+					"to Preferred first.",
 			},
 			Meaning: Meaning{
 				Impact:     WritesDown,
@@ -175,7 +182,8 @@ func failoverEntries() []Entry {
 					"Its node may also be NotReady, or its network down.",
 				"If a node is powered off for good: " + taint,
 				nodeGone,
-				"If the replicas cannot come back, accept data loss and force the replica that the message names: " +
+				"If the replicas cannot come back, accept data loss and force a failover to the replica that the " +
+					"message names: " +
 					force,
 				noneToForce,
 			},
@@ -192,10 +200,11 @@ func failoverEntries() []Entry {
 			Name:  "OldPrimaryNotFenced",
 			Title: "Old primary not confirmed stopped",
 			Summary: "The old primary does not respond, and the operator promotes no other replica until it has " +
-				"proof that the old primary can no longer write [R9]. Usually it just waits until the old primary's " +
-				"write lease, a timer in SQL Server, has expired: 24 s with the timing profile Balanced, 17 s with " +
-				"Fast and 41 s with Tolerant. That does not work here. Either the group has no write lease, or the " +
-				"old primary may still be renewing it with the support of the replicas that the message names.",
+				"proof that the old primary can no longer write [R9]. Usually the operator just waits for the old " +
+				"primary's write lease to expire. That timer in SQL Server stops writes unless it is renewed. The " +
+				"wait is 24 s with the timing profile Balanced, 17 s with Fast and 41 s with Tolerant. Here, waiting " +
+				"proves nothing. Either the group has no write lease, or the old primary may still reach the " +
+				"replicas that the message names, which lets it keep renewing the write lease.",
 			Steps: []Step{
 				do("Bring back the old primary, or the replicas that may be cut off with it. "+
 					"To see the pods and their nodes", listPods),
@@ -222,8 +231,8 @@ func failoverEntries() []Entry {
 			},
 			Look: dry,
 			Do: []string{
-				"If its volume is lost, restore a backup, or accept data loss: " +
-					"kubectl mssql failover NAME --to REPLICA --allow-data-loss",
+				"If the old primary's volume is lost, restore a backup, or accept data loss: kubectl mssql failover " +
+					"NAME --to REPLICA --allow-data-loss",
 				noneToForce,
 			},
 			Meaning: Meaning{
@@ -247,8 +256,8 @@ func failoverEntries() []Entry {
 					kubectl("edit", atKind, atServer)),
 			},
 			Do: []string{
-				"If the failover is refused, or spec.clusterType is NONE, bring the old primary back. " +
-					"Otherwise only a forced failover is possible, and the message names it.",
+				"If the failover is refused, or spec.clusterType is NONE, bring the old primary back. If it cannot " +
+					"come back, only a forced failover is possible, which can lose data. The message has the command.",
 			},
 			Meaning: Meaning{
 				Impact:     WritesDown,
@@ -262,9 +271,9 @@ func failoverEntries() []Entry {
 			Code:  "MSSQL2008",
 			Name:  "WriteLeaseUnusable",
 			Title: "Group without a write lease",
-			Summary: "The availability group was created without a write lease (Msg 47116), which is the timer that " +
-				"stops a primary that is cut off. So if the primary does not respond, the operator needs proof that " +
-				"it has stopped before it promotes another replica.",
+			Summary: "The availability group was created without a write lease (Msg 47116), the timer in SQL Server " +
+				"that stops a cut-off primary from writing. So if the primary does not respond, the operator needs " +
+				"proof that it has stopped before it promotes another replica.",
 			Steps: []Step{
 				do("Bring back the primary. To see the pods and their nodes", listPods),
 			},
@@ -285,9 +294,10 @@ func failoverEntries() []Entry {
 			Code:  "MSSQL2009",
 			Name:  "ManagersNotSealed",
 			Title: "Fencing quorum missing",
-			Summary: "Before a promotion, enough instance managers must confirm that they no longer support the old " +
-				"primary. Too few of them have responded [R22]. " +
-				"An instance manager is the process that runs SQL Server in each pod.",
+			Summary: "The failover waits, because too few instance managers have responded [R22]. A primary that is " +
+				"cut off from the API server keeps writing while the instance managers of the other replicas confirm " +
+				"it as the primary. So before a promotion, enough of them must promise to stop confirming the old " +
+				"primary.",
 			Steps: []Step{
 				do("Bring back the replicas that are down. To see the pods and their nodes", listPods),
 				do("Make port 8443 of the pods reachable from the operator and from each other. "+
@@ -313,8 +323,8 @@ func failoverEntries() []Entry {
 					"To see the pods and their nodes", listPods),
 			},
 			Do: []string{
-				"The operator gives the promotion up after five minutes without progress, and gives the next attempt " +
-					"twice the time. A switchover is aborted after maxSwitchoverDelaySeconds.",
+				"After five minutes without progress, the operator abandons this attempt, and allows twice as long " +
+					"for the next one. A switchover is aborted after maxSwitchoverDelaySeconds.",
 			},
 			Meaning: Meaning{
 				Impact:     WritesDown,
@@ -362,14 +372,16 @@ func failoverEntries() []Entry {
 			Code:  "MSSQL2012",
 			Name:  "PromiseMissing",
 			Title: "Secondaries not detached",
-			Summary: "Before a promotion, enough secondaries must stop following the old primary, so that it cannot " +
-				"commit any more. Too few of them have responded [R11].",
+			Summary: "The failover waits, because too few secondaries have responded [R11]. Before a promotion, " +
+				"enough of them must disconnect from the old primary. The old primary needs them to confirm its " +
+				"commits, so it then cannot commit any more.",
 			Steps: []Step{
 				do("Bring back the synchronous replicas that do not respond. To see the pods and their nodes",
 					listPods),
 			},
 			Do: []string{
-				"If they cannot come back, accept data loss and force the replica that the message names: " + force,
+				"If they cannot come back, accept data loss and force a failover to the replica that the message " +
+					"names: " + force,
 			},
 			Meaning: Meaning{
 				Impact:     WritesDown,
@@ -383,21 +395,21 @@ func failoverEntries() []Entry {
 			Code:  "MSSQL2013",
 			Name:  "AuthorityLost",
 			Title: "Primary Lease lost",
-			Summary: "The Lease that records the primary was deleted or restored from a backup, " +
-				"and the operator cannot tell which replica is the primary.",
+			Summary: "The Kubernetes Lease NAME-primary, which records which replica may write, was deleted or " +
+				"restored from a backup, and the operator cannot tell which replica is the primary.",
 			Steps: []Step{
 				do("Bring back every synchronous replica. The operator then recreates the Lease, and promotes a "+
 					"replica without data loss. To see the pods and their nodes", listPods),
 			},
 			Look: []string{"See which replica does not respond: kubectl mssql status NAME"},
 			Do: []string{
-				"If a replica cannot come back, make sure that its server is stopped. " +
-					"Then accept data loss and force the replica that the message names: " + force,
-				"The operator refuses every other failover request until then, because it cannot tell what the " +
-					"missing replica has.",
-				"If the message offers no forced failover, the group has no write lease that would stop a second " +
-					"primary, as with spec.clusterType NONE. You must then start the missing replica again, with an " +
-					"empty volume if its own is lost.",
+				"If a replica cannot come back, make sure that its server is stopped. Then accept data loss and " +
+					"force a failover to the replica that the message names: " + force,
+				"While a replica is missing, the operator refuses every other failover request, because it cannot " +
+					"tell which commits that replica has.",
+				"If the message offers no forced failover, the group has no write lease, as with spec.clusterType " +
+					"NONE. Without that timer in SQL Server, nothing stops a second primary from writing. You must " +
+					"then start the missing replica again, with an empty volume if its own is lost.",
 				"If several servers report PRIMARY, set the availability group OFFLINE with T-SQL on all but the one " +
 					"that you keep.",
 			},
@@ -411,8 +423,9 @@ func failoverEntries() []Entry {
 			Code:  "MSSQL2014",
 			Name:  "TwoPrimaries",
 			Title: "Two primaries",
-			Summary: "Two servers are, or were, the primary, usually after a failover with T-SQL or a lost Lease. " +
-				"Each may have commits that the other lacks. The operator deletes no data.",
+			Summary: "Two servers are, or were, the primary, usually after a failover with T-SQL, or after the loss " +
+				"of the Kubernetes Lease that records the primary. Each may have commits that the other lacks. The " +
+				"operator deletes no data.",
 			Steps: []Step{
 				do("If a replica does not respond, bring it back. "+
 					"The operator continues if it can prove that no commit is lost. To see the pods", listPods),
@@ -421,8 +434,8 @@ func failoverEntries() []Entry {
 			},
 			Look: []string{"See whether the group is blocked, and the message: kubectl mssql status NAME"},
 			Do: []string{
-				"If the group has a working primary, the operator has taken the other server offline. " +
-					"Compare the data: clients may have written to that server.",
+				"If the group has a working primary, the operator has taken the other server offline. Compare their " +
+					"data, because clients may have written to the offline server.",
 				"If the message asks you to choose, the operator promotes no replica until you do. " +
 					"Commits that the chosen replica lacks are lost: " + force,
 				"If the message asks you to take a server offline, set the availability group OFFLINE with T-SQL on " +
@@ -446,7 +459,7 @@ func failoverEntries() []Entry {
 			},
 			Do: []string{
 				"Confirm the new primary: kubectl mssql failover NAME --to REPLICA --allow-data-loss",
-				"Then resume or reseed the other replicas.",
+				"Then resume data movement on the other replicas, or copy (seed) the databases to them again.",
 			},
 			Meaning: Meaning{
 				Impact:     WritesDown,
@@ -465,8 +478,8 @@ func failoverEntries() []Entry {
 					"To see why each replica is refused", dryRun),
 			},
 			Do: []string{
-				"To keep the new primary all the same, or to choose another replica, accept that the commits it " +
-					"lacks are lost: " + force,
+				"To keep the new primary anyway, or to choose another replica, force a failover to it. Commits that " +
+					"the chosen replica lacks are lost: " + force,
 			},
 			Meaning: Meaning{
 				Impact:     WritesDown,
@@ -488,11 +501,11 @@ func failoverEntries() []Entry {
 			},
 			Do: []string{
 				"If the resource was deleted and created again, the operator needs all its replicas to respond. If " +
-					"one cannot come back, the status shows the T-SQL statement that promotes another one. " +
+					"one cannot come back, the status shows the T-SQL statement that promotes another replica. " +
 					"Commits that only the missing replica has are then lost.",
-				"SQL Server refuses that statement on a replica that is asynchronous or not synchronized (Msg " +
-					"41142), and with clusterType NONE (Msg 47122). " +
-					"The status also shows how to force it, which loses every commit that this replica lacks.",
+				"SQL Server refuses such a promotion on a replica that is asynchronous or not synchronized (Msg " +
+					"41142), and with clusterType NONE (Msg 47122). The status also shows how to force the " +
+					"promotion, which loses every commit that the promoted replica lacks.",
 			},
 			Meaning: Meaning{
 				Impact:     ReplicaOut,
@@ -505,9 +518,10 @@ func failoverEntries() []Entry {
 			Code:  "MSSQL2018",
 			Name:  "ServiceLeadsElsewhere",
 			Title: "Write Service not updated",
-			Summary: "The Service for writes has no endpoints, or routes to another pod than the primary's. " +
-				"Either the primary's pod lacks a label that the Service selects, or Kubernetes has not processed " +
-				"its new label yet. After an outage of the API server that can take minutes.",
+			Summary: "Clients that connect to the Service NAME-rw do not reach the primary: the Service routes to no " +
+				"pod, or to another pod. A Service finds its pod by labels. Either the primary's pod lacks such a " +
+				"label, or Kubernetes has not processed the new label yet. After an outage of the API server, that " +
+				"can take minutes.",
 			Steps: []Step{
 				do("Give Kubernetes a minute to update the Service. To see where it leads",
 					kubectl("get", "endpointslices")),
@@ -518,9 +532,9 @@ func failoverEntries() []Entry {
 					"labels: kubectl mssql resume NAME",
 				"If the condition Configured is False, an admission policy may refuse the change of the Service or " +
 					"the labels.",
-				"After an outage, Kubernetes and kube-proxy retry with pauses of up to 60 s. To shorten those, the " +
-					"operator changes an annotation of the Service every five seconds. If no operator is running, do " +
-					"that yourself: kubectl annotate service NAME-rw looked=$(date +%s) --overwrite",
+				"After an outage, Kubernetes and kube-proxy retry with pauses of up to 60 s. To make them retry " +
+					"sooner, the operator changes an annotation of the Service every five seconds. If no operator is " +
+					"running, do that yourself: kubectl annotate service NAME-rw looked=$(date +%s) --overwrite",
 				"If it persists, restart kube-controller-manager, or kube-proxy on the clients' nodes.",
 			},
 			Meaning: Meaning{
@@ -532,9 +546,10 @@ func failoverEntries() []Entry {
 			Code:  "MSSQL2019",
 			Name:  "StatusOutdated",
 			Title: "Status out of date",
-			Summary: "The status of the resource may no longer be true. Either the operator or the primary has not " +
-				"renewed its Lease for a while, or the primary no longer reports that role. The plugin shows roles " +
-				"and states as the servers report them. Which replica can take over is not known yet.",
+			Summary: "The status of the resource may no longer be true. The operator or the primary has not renewed " +
+				"its Kubernetes Lease, which shows that it is alive, or the primary no longer reports that role. So " +
+				"the plugin shows roles and states as the servers report them. Which replica can take over is not " +
+				"known yet.",
 			Steps: []Step{
 				do("If this lasts more than some seconds, get the operator running again. To see what it lacks",
 					plugin("check", atServer)),
@@ -565,10 +580,10 @@ func failoverEntries() []Entry {
 				"If a secondary runs but does not join, see the condition RecoveryBlocked. If the primary is cut off " +
 					"from its secondaries, the message says why the operator does not fail over.",
 				"If writes matter more than a second copy of each commit, set spec.durability to Preferred, or lower " +
-					"spec.requiredSynchronizedSecondariesToCommit. With clusterType NONE, you must set a lower " +
-					"number in that field.",
-				"No rollout begins while a replica is missing. So if status then names outdated pods, restart them " +
-					"yourself: kubectl delete pod REPLICA",
+					"spec.requiredSynchronizedSecondariesToCommit. With clusterType NONE, only lowering that number " +
+					"helps.",
+				"The operator does not begin to replace pods while a replica is missing. So if status names outdated " +
+					"pods after your change, restart them yourself: kubectl delete pod REPLICA",
 			},
 			Meaning: Meaning{
 				Impact:     WritesDown,
@@ -582,9 +597,10 @@ func failoverEntries() []Entry {
 			Code:  "MSSQL2021",
 			Name:  "CommitsBlocked",
 			Title: "Commits blocked on the primary",
-			Summary: "The primary runs but acknowledges no commits: too few secondaries are synchronized, " +
-				"a change of the configuration has no quorum, or its write lease has expired. " +
-				"Clients wait, or get Msg 988. No acknowledged commit is lost.",
+			Summary: "The primary runs but acknowledges no commits, so clients wait, or get Msg 988. No acknowledged " +
+				"commit is lost. There are three possible causes. Too few secondaries are synchronized. Too few " +
+				"replicas have accepted a change of the group's configuration. Or the primary's write lease has " +
+				"expired, the timer in SQL Server that the instance manager must keep renewing.",
 			Steps: []Step{
 				bringBackSecondaries,
 				openEndpointPort,
@@ -605,8 +621,8 @@ func failoverEntries() []Entry {
 			Name:  "CommitsSlow",
 			Title: "Commits waiting for secondaries",
 			Summary: "A commit has waited for a secondary for more than a second, so the operator cannot tell " +
-				"whether writes work. SQL Server waits up to ten seconds for a silent secondary before it " +
-				"continues without it.",
+				"whether writes work. SQL Server waits up to ten seconds for a secondary that does not respond, " +
+				"before it continues without it.",
 			Steps: []Step{
 				byHand("If this lasts or recurs, check the disks of all replicas, and the network between the pods "+
 					"on port 5022 (spec.endpointPort)", outsideKubernetes),
@@ -651,7 +667,7 @@ func failoverEntries() []Entry {
 				do("Bring back the old primary, which loses nothing. To see the pods and their nodes", listPods),
 			},
 			Do: []string{
-				"If it cannot come back, accept any loss: " + force,
+				"If the old primary cannot come back, accept any loss: " + force,
 			},
 			Meaning: Meaning{
 				Impact:     WritesDown,
@@ -664,14 +680,15 @@ func failoverEntries() []Entry {
 			Name:  "AbandonedHistory",
 			Title: "Two histories after a forced failover",
 			Summary: "The primary is lost, and it had become the primary through a forced failover. Another replica " +
-				"may still have the data as it was before that failover. Promoting that replica would drop every " +
-				"commit since. So the operator forces no replica, even with allowDataLoss, and you have to choose.",
+				"may still have the data as it was before that failover. Promoting that replica would lose every " +
+				"commit since that failover. So the operator forces no replica, even with allowDataLoss, and you " +
+				"have to choose.",
 			Steps: []Step{
 				do("Bring back the last primary, which loses nothing. To see the pods and their nodes", listPods),
 			},
 			Do: []string{
-				"If it cannot come back, choose the data to keep. The status shows a command for each choice: " +
-					"kubectl mssql status NAME",
+				"If the last primary cannot come back, choose the data to keep. The status shows a command for each " +
+					"choice: kubectl mssql status NAME",
 			},
 			Meaning: Meaning{
 				Impact:     WritesDown,

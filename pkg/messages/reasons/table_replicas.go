@@ -13,9 +13,9 @@ func replicaEntries() []Entry {
 			Code:  "MSSQL3001",
 			Name:  "AttemptsUsedUp",
 			Title: "Recovery attempts exhausted",
-			Summary: "The operator could not bring the replica back. It has stopped trying, " +
-				"or it waits until the replica can connect to the primary again. " +
-				"After three failures, a join is tried again every 30 seconds, and a seeding every 10 minutes.",
+			Summary: "The operator could not bring the replica back into the group. It has stopped trying, or it " +
+				"waits until the replica can connect to the primary again. Two steps are still retried after three " +
+				"failures: joining the group every 30 seconds, and copying (seeding) a database every 10 minutes.",
 			Steps: []Step{
 				do("Remove the cause that SQL Server names, such as a full disk or another database of the same "+
 					"name. To see it", plugin("logs", atServer, atReplica, "--errorlog")),
@@ -25,10 +25,11 @@ func replicaEntries() []Entry {
 			},
 			Look: []string{"kubectl mssql logs NAME REPLICA"},
 			Do: []string{
-				"If the replica's databases cannot continue from their current state and you need nothing in them, " +
-					"set spec.automaticReseed: true, or rebuild the replica: kubectl mssql reinit NAME REPLICA",
-				"If the message says that the replica may have been promoted manually, save the data that only this " +
-					"replica has, then drop the group there.",
+				"If the replica's databases cannot catch up with the primary and you need nothing in them, have them " +
+					"copied again. Set spec.automaticReseed: true, or rebuild the replica: kubectl mssql reinit NAME " +
+					"REPLICA",
+				"If the message says that the replica may have been promoted manually, it may have commits that the " +
+					"primary lacks. Save that data, then drop the availability group on that replica with T-SQL.",
 			},
 			Meaning: Meaning{
 				Impact:      ReplicaOut,
@@ -73,9 +74,10 @@ func replicaEntries() []Entry {
 			Code:  "MSSQL3004",
 			Name:  "LogHeld",
 			Title: "Log truncation blocked",
-			Summary: "The primary cannot truncate the transaction log of a database, " +
-				"because a replica is disconnected, suspended, fenced or being seeded (log_reuse_wait_desc = " +
-				"AVAILABILITY_REPLICA). The log grows until that replica is back.",
+			Summary: "The transaction log of a database grows on the primary, which must keep it until every replica " +
+				"has received it (log_reuse_wait_desc = AVAILABILITY_REPLICA). One replica is disconnected, " +
+				"suspended, stopped by a user (fenced), or still getting its first copy (seeding). The log grows " +
+				"until that replica is back.",
 			Steps: []Step{
 				do("Bring back the replica that is behind. To see the pods and their nodes",
 					kubectl("get", "pods", "-l", v1alpha1.LabelInstance+"="+atServer, "-o", "wide")),
@@ -83,7 +85,8 @@ func replicaEntries() []Entry {
 				do("To gain time before the log fills the volume (Msg 9002), expand the volume",
 					plugin("resize", atServer, atLogSizeFlag, "SIZE")),
 			},
-			Look: []string{"See which replica is behind, and by how much, in SEND Q: kubectl mssql status NAME"},
+			Look: []string{"The column SEND Q shows which replica is behind, and by how much: kubectl mssql status " +
+				"NAME"},
 			Meaning: Meaning{
 				Standing: Warning,
 				EndedBy:  v1alpha1.WaitsForRepair,
@@ -103,16 +106,17 @@ func replicaEntries() []Entry {
 					plugin("logs", atServer, atReplica, "--errorlog")),
 			},
 			Do: []string{
-				"After a restart SQL Server shows SUSPEND_FROM_RESTART instead of the earlier reason. " +
-					"A person may have suspended the database, so the operator leaves it to you.",
-				"After a forced failover, first save the lost commits. " +
+				"After a restart, SQL Server shows SUSPEND_FROM_RESTART instead of the original reason. The operator " +
+					"then cannot tell whether a person suspended the database on purpose, so it does not resume the " +
+					"database.",
+				"After a forced failover, save the commits that only this replica has before you resume it. " +
 					"docs/troubleshooting/README.md has the commands.",
 				"If the copy has nothing that you need, run on that replica: ALTER DATABASE … SET HADR RESUME",
 				"If only the primary shows the database as suspended, as after a forced failover, " +
 					"run SET HADR SUSPEND on the replica before SET HADR RESUME.",
-				"If the database is suspended on the primary too, the primary sends nothing, so resume it there " +
-					"first. After a forced failover, save the lost commits before you do, because this can also " +
-					"resume the secondaries.",
+				"If the database is suspended on the primary too, resume it there first, because the primary sends " +
+					"nothing until then. That can also resume the secondaries, so after a forced failover, first " +
+					"save the commits that only they have.",
 			},
 			Meaning: Meaning{
 				Impact:     ReplicaOut,
@@ -121,10 +125,11 @@ func replicaEntries() []Entry {
 			},
 		},
 		{
-			Code:    "MSSQL3006",
-			Name:    "DatabasesMissing",
-			Title:   "Databases missing on replicas",
-			Summary: "A declared database does not exist yet, or is not in the group on every replica yet.",
+			Code:  "MSSQL3006",
+			Name:  "DatabasesMissing",
+			Title: "Databases missing on replicas",
+			Summary: "A database that you declared in the spec or in a SQLServerDatabase does not exist yet, or is " +
+				"not in the group on every replica yet.",
 			Steps: []Step{
 				do("A database that is being copied needs only time. Otherwise remove the cause that the logs name",
 					plugin("logs", atServer, "--level", "warn")),
@@ -156,15 +161,15 @@ func replicaEntries() []Entry {
 			Code:  "MSSQL3008",
 			Name:  "ReplicasBehind",
 			Title: "Replica not synchronized",
-			Summary: "A replica responds, but its databases are not synchronized yet. " +
-				"Or it is further behind than readOnlyListener.maxLagSeconds, and so gets no readers.",
+			Summary: "A replica responds, but its databases are not synchronized yet. Or it is further behind than " +
+				"readOnlyListener.maxLagSeconds, so read-only connections are not routed to it.",
 			Steps: []Step{
 				byHand("The replica catches up by itself. If it stays behind, check its network, disk and processors",
 					endsByItself),
 			},
 			Look: []string{"kubectl mssql status NAME -w"},
 			Do: []string{
-				"If status names another cause, remove that first: the replica does not catch up before.",
+				"If status names another cause, remove that first, because the replica cannot catch up until then.",
 			},
 			Meaning: Meaning{
 				Impact:  ReplicaOut,
@@ -185,7 +190,8 @@ func replicaEntries() []Entry {
 			},
 			Look: []string{"See a patch that makes this change: kubectl mssql status NAME"},
 			Do: []string{
-				"When the group is healthy, you can switch over and undo that change.",
+				"When the group is healthy, you can switch over to another replica, and make this one asynchronous " +
+					"again.",
 			},
 			Meaning: Meaning{
 				Impact:   NoFailover,
@@ -197,8 +203,9 @@ func replicaEntries() []Entry {
 			Code:  "MSSQL3031",
 			Name:  "ModeChangeWaits",
 			Title: "The primary stays synchronous",
-			Summary: "The spec makes the primary asynchronous. That takes effect when it is a secondary, " +
-				"because no replica could take over from an asynchronous primary.",
+			Summary: "The spec sets AsynchronousCommit for the replica that is the primary. The operator applies " +
+				"that only when the replica has become a secondary, because no replica could take over from an " +
+				"asynchronous primary.",
 			Steps: []Step{
 				do("Set the primary's availabilityMode in spec.replicas back to SynchronousCommit",
 					kubectl("edit", atKind, atServer)),
@@ -219,8 +226,8 @@ func replicaEntries() []Entry {
 				"The replica then gets its databases again.",
 			Look: []string{"kubectl mssql status NAME -w"},
 			Do: []string{
-				"The rebuild finishes by itself. If the command was interrupted while the replica is fenced, run it " +
-					"again.",
+				"The rebuild finishes by itself. If the command was interrupted and has left the replica stopped " +
+					"(fenced), run the command again.",
 			},
 			Meaning: Meaning{
 				Standing: NoFinding,
@@ -230,13 +237,13 @@ func replicaEntries() []Entry {
 			Code:  "MSSQL3009",
 			Name:  "ReplicaFenced",
 			Title: "Replica fenced",
-			Summary: "A user has fenced the replica, so its server is stopped and cannot be promoted. " +
-				"The primary cannot truncate its transaction log until the replica is back.",
+			Summary: "A user has fenced the replica, so its server is stopped and cannot be promoted. Until the " +
+				"replica is back, the primary keeps the transaction log for it, so that log grows.",
 			Steps: []Step{
 				do("Unfence the replica", plugin("fence", "off", atServer, atReplica)),
 			},
 			Do: []string{
-				"If an interrupted reinit or resize has left the fence, run that command again instead.",
+				"If an interrupted reinit or resize has left the replica fenced, run that command again instead.",
 			},
 			Meaning: Meaning{
 				Impact:  ReplicaOut,
@@ -275,9 +282,10 @@ func replicaEntries() []Entry {
 			Code:  "MSSQL3011",
 			Name:  "JoinNeedsConsent",
 			Title: "Large database waiting for approval",
-			Summary: "A declared database is larger than 1 GiB. While it is copied to the secondaries, the whole " +
-				"group cannot fail over without data loss. So a person must start the copy. " +
-				"A database that has just replaced one of the group also waits, for ten minutes.",
+			Summary: "A declared database is larger than 1 GiB. A person must start copying it to the secondaries, " +
+				"because during the copy the whole group cannot fail over without data loss. This reason also " +
+				"appears for a database that was just restored or created in place of one that was in the group. " +
+				"That database joins when it is ten minutes old.",
 			Steps: []Step{
 				do("At a quiet time, add the database to the group", plugin("database", "add", atServer, atDatabase)),
 			},
@@ -294,8 +302,8 @@ func replicaEntries() []Entry {
 			Code:  "MSSQL3012",
 			Name:  "CopyInTheWay",
 			Title: "Database name taken on a replica",
-			Summary: "A replica already has another database of that name outside the group, " +
-				"so the group's database cannot be seeded there.",
+			Summary: "A replica already has another database of that name outside the group, so the group's database " +
+				"cannot be copied (seeded) there.",
 			Steps: []Step{
 				do("Rename the other database on the replica that has it. Seeding then starts by itself",
 					renameOnSecondary),
@@ -304,9 +312,10 @@ func replicaEntries() []Entry {
 				"Look at that database on the replica in the message: kubectl mssql sql NAME --replica REPLICA",
 			},
 			Do: []string{
-				"If you need nothing in it, run DROP DATABASE on that replica. Seeding then starts by itself.",
-				"If a forced failover lost commits that may be in it, save what you need from it, " +
-					"then rebuild the replica: kubectl mssql reinit NAME REPLICA",
+				"If you need nothing in the other database, run DROP DATABASE on that replica. Seeding then starts " +
+					"by itself.",
+				"After a forced failover, the other database may have the commits that were lost. Save what you need " +
+					"from it, then rebuild the replica: kubectl mssql reinit NAME REPLICA",
 			},
 			Meaning: Meaning{
 				Impact:      ChangeWaits,
@@ -320,8 +329,8 @@ func replicaEntries() []Entry {
 			Code:  "MSSQL3013",
 			Name:  "OnPrimaryOnly",
 			Title: "Database on the primary only",
-			Summary: "A database on the primary is not in the group, so it is missing after a failover. " +
-				"A switchover waits, or needs your consent.",
+			Summary: "A database on the primary is not in the group, so it is missing after a failover. So a " +
+				"switchover waits, or needs your consent to leave the database behind.",
 			Steps: []Step{
 				do("If the group can take the database (Standard edition allows only one), add it",
 					plugin("database", "add", atServer, atDatabase)),
@@ -330,10 +339,10 @@ func replicaEntries() []Entry {
 			},
 			Look: []string{"kubectl mssql database list NAME"},
 			Do: []string{
-				"A group on Standard edition holds one database, and refuses a second one. " +
-					"Move that to a group of its own: kubectl mssql explain OneDatabaseOnly",
+				"A group on Standard edition holds one database, and refuses a second one. Move the second database " +
+					"to a group of its own: kubectl mssql explain OneDatabaseOnly",
 				"To add such databases automatically, set spec.undeclaredDatabases to Join.",
-				"To switch over and leave it behind: kubectl mssql failover NAME --without DATABASE",
+				"To switch over and leave the database behind: kubectl mssql failover NAME --without DATABASE",
 			},
 			Meaning: Meaning{
 				Standing: Warning,
@@ -411,8 +420,8 @@ func replicaEntries() []Entry {
 			Name:  "Conflict",
 			Title: "Defined twice",
 			Summary: "Two SQLServerDatabase objects name the same database, or two SQLServerLogin objects the same " +
-				"login. Only the older object counts. An object that names a system database of a contained group " +
-				"has this reason too.",
+				"login. The operator applies only the older object. This reason also appears if an object names a " +
+				"system database of a contained availability group.",
 			Steps: []Step{
 				do("Delete the object that has this reason. The database or login stays. To list the objects",
 					kubectl("get", "sqldb,sqllogin")),
@@ -435,8 +444,8 @@ func replicaEntries() []Entry {
 			},
 			Do: []string{
 				"If the login owns a database, give that database another owner with ALTER AUTHORIZATION.",
-				"To keep it, set deletionPolicy to Retain in its object. For a database: " +
-					"kubectl patch sqldb OBJECT --type merge -p '{\"spec\":{\"deletionPolicy\":\"Retain\"}}'",
+				"To keep the database or login, set deletionPolicy to Retain in its object. For a database: kubectl " +
+					"patch sqldb OBJECT --type merge -p '{\"spec\":{\"deletionPolicy\":\"Retain\"}}'",
 			},
 			Meaning: Meaning{
 				Impact:     ChangeWaits,
@@ -487,8 +496,8 @@ func replicaEntries() []Entry {
 			Name:  "OnAnotherReplica",
 			Title: "Database on another replica only",
 			Summary: "A declared database is not on the primary, and another replica has one of that name outside " +
-				"the group. It was probably created while that replica was the primary. " +
-				"The operator creates no empty one beside it.",
+				"the group. It was probably created while that replica was the primary. So the operator does not " +
+				"create an empty database of that name on the primary.",
 			Steps: []Step{
 				do("If the group can take the database (Standard edition allows only one), make the replica that has "+
 					"it the primary. Writes pause for some seconds", plugin("failover", atServer, "--to", "SECONDARY")),
@@ -497,10 +506,10 @@ func replicaEntries() []Entry {
 			},
 			Look: []string{"Look at it on the replica in the message: kubectl mssql sql NAME --replica REPLICA"},
 			Do: []string{
-				"A group on Standard edition holds one database, and refuses a second one. " +
-					"Move that to a group of its own: kubectl mssql explain OneDatabaseOnly",
-				"If you do not need it, run DROP DATABASE on that replica. " +
-					"The new database is created within a minute after you have dropped or renamed the old one.",
+				"A group on Standard edition holds one database, and refuses a second one. Move the second database " +
+					"to a group of its own: kubectl mssql explain OneDatabaseOnly",
+				"If you do not need the old database, run DROP DATABASE on that replica. The new database is created " +
+					"within a minute after you have dropped or renamed the old one.",
 			},
 			Meaning: Meaning{
 				Impact:     ChangeWaits,
@@ -531,8 +540,8 @@ func replicaEntries() []Entry {
 			Name:  "LogBackupMissing",
 			Title: "No log backups",
 			Summary: "The transaction log of a database grows, because only a log backup truncates it " +
-				"(log_reuse_wait_desc = LOG_BACKUP). When the volume is full, writes fail (Msg 9002). " +
-				"The percentage in the message is the share of the volume that was written since the last log backup.",
+				"(log_reuse_wait_desc = LOG_BACKUP). When the volume is full, writes fail (Msg 9002). The percentage " +
+				"in the message is the log written since the last log backup, as a share of the volume.",
 			Steps: []Step{
 				byHand("Unless the operator takes the backups, run BACKUP LOG now, and schedule it. "+
 					"Write to a place outside the volume", inOwnSystems),
@@ -543,11 +552,11 @@ func replicaEntries() []Entry {
 					"MAX(backup_finish_date) FROM msdb.dbo.backupset GROUP BY database_name, type\"",
 			},
 			Do: []string{
-				"If the operator takes the backups, fix what `kubectl mssql status NAME` says about them. " +
-					"A BACKUP LOG of your own would leave a gap in them.",
+				"If the operator takes the backups, fix what `kubectl mssql status NAME` says about them. Do not run " +
+					"BACKUP LOG yourself, because that part of the log would be missing from the operator's backups.",
 				"On a standalone instance that never needs a point-in-time restore, run ALTER DATABASE … SET " +
-					"RECOVERY SIMPLE. A group takes no database with that recovery model, so it always needs log " +
-					"backups.",
+					"RECOVERY SIMPLE. The database then needs no log backups. That is not possible in a group, which " +
+					"refuses this recovery model.",
 			},
 			Meaning: Meaning{
 				Impact:  BackupsAtRisk,

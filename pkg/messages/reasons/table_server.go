@@ -28,8 +28,8 @@ func ServerErrors() []Entry {
 			Code:  serverErrorCode(596),
 			Name:  name,
 			Title: "Session ended by the server",
-			Summary: "SQL Server ended the session. In a group, this happens at a role change, " +
-				"or when a commit lost the secondary that it was waiting for.",
+			Summary: "SQL Server ended the session. In a group, this happens when the replica changes its role, as " +
+				"in a failover, or when a commit was waiting for a secondary that disconnected.",
 			Look: []string{"kubectl mssql history NAME"},
 			Do:   []string{retry, checkRow},
 		},
@@ -37,8 +37,8 @@ func ServerErrors() []Entry {
 			Code:  serverErrorCode(916),
 			Name:  name,
 			Title: "Login has no access to the database",
-			Summary: "The database has no user for this login. After a restore from another server, " +
-				"a user of that name can exist with another SID.",
+			Summary: "The database has no user for this login. After a restore from another server, a user of that " +
+				"name can exist but not be linked to the login, because its security ID (SID) differs.",
 			Look: []string{"kubectl mssql login list NAME"},
 			Do: []string{
 				grant,
@@ -50,12 +50,13 @@ func ServerErrors() []Entry {
 			Code:  serverErrorCode(927),
 			Name:  name,
 			Title: "Database is being restored",
-			Summary: "This copy of the database is RESTORING: it is being restored, imported or seeded, " +
-				"or it was left on a secondary when the database left the group.",
+			Summary: "This copy of the database is RESTORING. Either it is being restored, imported or copied from " +
+				"the primary (seeded), or it was left on a secondary when the database left the group.",
 			Look: list,
 			Do: []string{
 				"Wait for the restore, or use the copy on the primary.",
-				"If an import follows another server, end it: kubectl mssql database cutover NAME DATABASE",
+				"If an import keeps restoring log backups from another server, finish it to bring the database " +
+					"online: kubectl mssql database cutover NAME DATABASE",
 			},
 		},
 		{
@@ -81,7 +82,7 @@ func ServerErrors() []Entry {
 			Look: none,
 			Do: []string{
 				toPrimary,
-				"To read, use the string for readers: kubectl mssql connection-string NAME --read-only",
+				"To read, use the read-only connection string: kubectl mssql connection-string NAME --read-only",
 			},
 		},
 		{
@@ -101,14 +102,15 @@ func ServerErrors() []Entry {
 				"or is in a failover. A copy that is left on a secondary after its database was removed from the " +
 				"group gives this error too.",
 			Look: append(status, list...),
-			Do:   []string{retry, "If it lasts, follow the code that status shows.", toPrimary},
+			Do:   []string{retry, "If it lasts, follow the runbook of the problem that status shows.", toPrimary},
 		},
 		{
 			Code:  serverErrorCode(988),
 			Name:  name,
 			Title: "Primary cannot commit",
 			Summary: "The primary refuses access to the database, because too few secondaries are synchronized or " +
-				"because its write lease has expired. Acknowledged commits are not affected.",
+				"because its write lease has expired. The write lease is a timer in SQL Server that the instance " +
+				"manager must keep renewing. Acknowledged commits are not affected.",
 			Look: status,
 			Do: []string{
 				retry,
@@ -140,9 +142,9 @@ func ServerErrors() []Entry {
 			Code:  serverErrorCode(1468),
 			Name:  name,
 			Title: "Not allowed for a database in a group",
-			Summary: "A database in a group refuses SINGLE_USER, OFFLINE, READ_ONLY, another recovery model, " +
-				"the Service Broker switches and detaching. Migration tools send these before they drop a database " +
-				"or to apply a project's options.",
+			Summary: "SQL Server refuses some changes while a database is in a group: SINGLE_USER, OFFLINE, " +
+				"READ_ONLY, another recovery model, the Service Broker options, and detaching. Migration tools send " +
+				"such statements before they drop a database, or to apply the database options of a project.",
 			Look: none,
 			Do: []string{
 				"If a tool sent the statement, turn that step off. For SqlPackage, use /p:ScriptDatabaseOptions=False.",
@@ -175,14 +177,15 @@ func ServerErrors() []Entry {
 			Look:    none,
 			Do: []string{
 				replace,
-				"For a file of your own, use another name: kubectl mssql database import NAME FILE --new-name NEW",
+				"To restore a backup file of your own, import it under another database name: kubectl mssql database " +
+					"import NAME FILE --new-name NEW",
 			},
 		},
 		{
 			Code:    serverErrorCode(3156),
 			Name:    name,
 			Title:   "File cannot be restored to its path",
-			Summary: "The backup names a path that this server cannot use, such as one of Windows.",
+			Summary: "The backup names a path that this server cannot use, such as a Windows path.",
 			Look:    none,
 			Do:      []string{importIt, "In a RESTORE of your own, add a MOVE for each file."},
 		},
@@ -190,8 +193,8 @@ func ServerErrors() []Entry {
 			Code:  serverErrorCode(3303),
 			Name:  name,
 			Title: "Commit was not confirmed",
-			Summary: "The commit was waiting for a secondary that was lost. " +
-				"The transaction may be in the database nevertheless.",
+			Summary: "The commit was waiting for a secondary that was lost. Despite the error, the transaction may " +
+				"have been committed.",
 			Look: status,
 			Do:   []string{checkRow},
 		},
@@ -215,16 +218,16 @@ func ServerErrors() []Entry {
 				"To drop it on every replica, set deletionPolicy: Delete in its SQLServerDatabase, " +
 					"and delete that object.",
 				"Or drop it on each replica yourself. " + takeOut,
-				"For tests that recreate their database, use a standalone instance, " +
-					"or a name in spec.ignoredDatabases.",
+				"For tests that recreate their database, use a standalone instance, or keep the database out of the " +
+					"group by listing it in spec.ignoredDatabases.",
 			},
 		},
 		{
 			Code:  serverErrorCode(3906),
 			Name:  name,
 			Title: "Database is read-only",
-			Summary: "The write reached a readable secondary, or a database that is set to READ_ONLY. " +
-				"A connection to one pod does not follow the primary.",
+			Summary: "The write reached a readable secondary, or a database that is set to READ_ONLY. A client that " +
+				"connects to a specific pod stays with that pod after a failover, when it is no longer the primary.",
 			Look: status,
 			Do: []string{
 				toPrimary,
@@ -239,27 +242,30 @@ func ServerErrors() []Entry {
 				"or has no user for the login. After a failover, the usual cause is a database that was never added " +
 				"to the group and stayed on the old primary.",
 			Look: list,
-			Do:   []string{"If it is Stranded, do not create it again: kubectl mssql explain Stranded", grant, retry},
+			Do: []string{"If the database is listed as Stranded, another replica still has it, so do not create it " +
+				"again: kubectl mssql explain Stranded", grant, retry},
 		},
 		{
 			Code:  serverErrorCode(5069),
 			Name:  name,
 			Title: "ALTER DATABASE failed",
-			Summary: "This error only ends the statement. The error before it has the cause, " +
-				"in a group often Msg 1468 or Msg 5070.",
+			Summary: "This error says only that the statement failed. SQL Server reports the cause in the error just " +
+				"before it. In a group, that is often Msg 1468 or Msg 5070.",
 			Look: none,
-			Do:   []string{"Look up the first error: kubectl mssql explain Msg 1468"},
+			Do:   []string{"Look up that earlier error by its number, for example: kubectl mssql explain Msg 1468"},
 		},
 		{
 			Code:  serverErrorCode(5070),
 			Name:  name,
 			Title: "Other sessions use the database",
-			Summary: "The option, such as READ_COMMITTED_SNAPSHOT, needs the database for itself. " +
-				"SINGLE_USER does not help, because a group refuses it.",
+			Summary: "To change an option such as READ_COMMITTED_SNAPSHOT, SQL Server needs exclusive access to the " +
+				"database, but other sessions are using it. You cannot force them out with SINGLE_USER, because a " +
+				"database in a group refuses that.",
 			Look: none,
 			Do: []string{
-				"For a new database, set the option in an init script, before the database joins.",
-				"Otherwise stop the applications and try again. If it still fails, change it outside the group. " +
+				"For a new database, set the option in an init script, before the database joins the group.",
+				"Otherwise stop the applications and try again. If it still fails, change the option while the " +
+					"database is outside the group. " +
 					takeOut,
 				putBack,
 			},
@@ -268,8 +274,8 @@ func ServerErrors() []Entry {
 			Code:  serverErrorCode(5133),
 			Name:  name,
 			Title: "Directory does not exist",
-			Summary: "The statement or the backup names a directory that this server does not have, " +
-				"such as one of Windows. In a group, every replica needs the same directories.",
+			Summary: "The statement or the backup names a directory that this server does not have, such as a " +
+				"Windows path. In a group, every replica needs the same directories.",
 			Look: none,
 			Do: []string{
 				importIt,
@@ -280,9 +286,9 @@ func ServerErrors() []Entry {
 			Code:  serverErrorCode(9002),
 			Name:  name,
 			Title: "Transaction log is full",
-			Summary: "Writes to the database fail until its transaction log has space. " +
-				"The error names what holds the log: LOG_BACKUP is a missing log backup, " +
-				"AVAILABILITY_REPLICA a secondary that is behind or down, and ACTIVE_TRANSACTION an open transaction.",
+			Summary: "Writes to the database fail until its transaction log has space. The error says why SQL Server " +
+				"cannot reuse the log's space. LOG_BACKUP means that a log backup is missing. AVAILABILITY_REPLICA " +
+				"means that a secondary is behind or down. ACTIVE_TRANSACTION means that a transaction is still open.",
 			Look: status,
 			Do: []string{
 				grow,
@@ -296,7 +302,7 @@ func ServerErrors() []Entry {
 			Name:  name,
 			Title: "Login failed",
 			Summary: "The password is wrong, the login does not exist on this replica, or its database cannot be " +
-				"opened. SQL Server tells the cause only to its error log.",
+				"opened. SQL Server does not tell the client which it is, but writes the cause to its error log.",
 			Look: []string{"kubectl mssql logs NAME", "kubectl mssql login list NAME"},
 			Do: []string{
 				"If the password was rotated, have the application read its Secret again.",
@@ -308,26 +314,26 @@ func ServerErrors() []Entry {
 			Code:  serverErrorCode(18470),
 			Name:  name,
 			Title: "Login is disabled",
-			Summary: "The password is right, but the login is disabled. A contained group has its own sa beside that " +
-				"of the server. When the server's sa is disabled, the operator disables the group's too, and does " +
-				"not enable it again.",
+			Summary: "The password is right, but the login is disabled. A contained availability group has two " +
+				"logins named sa: the server's and the group's own. When the server's sa is disabled, the operator " +
+				"disables the group's too, and does not enable it again.",
 			Look: status,
 			Do: []string{
-				"Enable the login that the error names. For the operator's: " +
-					"kubectl mssql sql NAME -Q 'ALTER LOGIN kubectl_mssql ENABLE'",
-				"Enable sa as another member of sysadmin: kubectl mssql sql NAME --login ADMIN -Q 'ALTER " +
-					"LOGIN sa ENABLE'",
-				"In a contained group, do that with --outside first, and then inside. " +
-					"If no administrator is left inside, log in as kubectl_mssql_contained, " +
-					"with the entry password of Secret NAME-machine-key.",
+				"Enable the login that the error names. If that is the operator's login: kubectl mssql sql NAME -Q " +
+					"'ALTER LOGIN kubectl_mssql ENABLE'",
+				"To enable sa, log in as another member of sysadmin, here ADMIN: kubectl mssql sql NAME --login " +
+					"ADMIN -Q 'ALTER LOGIN sa ENABLE'",
+				"In a contained group, run that command twice: with --outside for the server's sa, and then without " +
+					"it for the group's. If the group has no other administrator, log in as kubectl_mssql_contained. " +
+					"Its password is under the key password in the Secret NAME-machine-key.",
 			},
 		},
 		{
 			Code:  serverErrorCode(35201),
 			Name:  name,
 			Title: "Replica cannot be reached",
-			Summary: "A replica timed out while connecting to the mirroring endpoint of another. " +
-				"This is expected while that pod restarts.",
+			Summary: "A replica timed out while connecting to another replica's mirroring endpoint, the port on " +
+				"which replicas exchange the transaction log. This is expected while that pod restarts.",
 			Look: status,
 			Do: []string{
 				"If it lasts, check that network policies and service meshes allow port 5022 between the pods.",
