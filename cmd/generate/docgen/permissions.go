@@ -20,9 +20,9 @@ func Permissions(root *cobra.Command) string {
 	var b strings.Builder
 	b.WriteString(Notice + `# Permissions
 
-The page of [each verb](#verbs) lists the permissions of the Kubernetes API that you need to run it, and
-where. Without an optional permission, one line of the output is missing. Ready-made roles for
-these permissions: [deploy/rbac](../../deploy/rbac). [Security](../concepts/security.md) says what their holders can gain.
+The page of [each verb](#verbs), or command of the plugin, lists the Kubernetes permissions that you need to run it, and
+where you need them. If you lack a permission marked optional, the command still works, but omits one line of its output.
+[deploy/rbac](../../deploy/rbac) has ready-made roles with these permissions. [Security](../concepts/security.md) says what else a user with such a role can gain.
 
 | Role | For | Also gives |
 | --- | --- | --- |
@@ -33,19 +33,20 @@ these permissions: [deploy/rbac](../../deploy/rbac). [Security](../concepts/secu
 | ` + "`kubectl-mssql-data`" + ` | also ` + "`sql`" +
 		` and the other verbs that connect to the servers | sa and every Secret of the namespace, directly |
 
-Bind these with a RoleBinding in the namespace of the groups. Each has two companions, for optional lines of the output:
+To give a user one of these roles, create a RoleBinding in the namespace of the groups. Each role comes with two
+extra roles, which only add optional lines to the output. With NAME as the role's name from the table,
 bind ` + "`NAME-cluster`" + ` with a ClusterRoleBinding, and ` + "`NAME-operator`" +
 		` with a RoleBinding in the operator's namespace.
 
 ` + "`install`, `upgrade` and `uninstall`" +
-		` need cluster-admin: in Kubernetes you can only grant permissions that you have.
+		` need cluster-admin, because they manage the operator's roles, and Kubernetes lets you grant only permissions that you have.
 Only ` + "`database import`" + ` needs ` + "`pods/exec`" +
 		`, and only to send files from your machine. No ready-made role has it:
 [grant it for the pods of one server](../tasks/import-a-database.md#from-your-machine).
 
 ## Verbs
 
-Each verb stands beside the smallest role that is enough for it.
+The table lists each verb under the least powerful role that can run it.
 
 `)
 
