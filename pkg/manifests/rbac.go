@@ -46,8 +46,8 @@ func namespacedRules() []rule {
 			verbs:     []string{"update"},
 		},
 		{
-			why: "keep the object of a database or login until that is dropped, " +
-				"where its deletionPolicy is Delete",
+			why: "with deletionPolicy Delete, keep a deleted SQLServerDatabase or SQLServerLogin " +
+				"until its database or login is dropped",
 			groups:    []string{v1alpha1.Group},
 			resources: []string{"sqlserverdatabases", "sqlserverlogins"},
 			verbs:     []string{"patch"},
@@ -90,8 +90,8 @@ func namespacedRules() []rule {
 			verbs:     []string{"get", "list", "watch", "create", "patch"},
 		},
 		{
-			why: "delete the certificates of a removed replica, the Secrets of a login with its object, " +
-				"where its deletionPolicy is Delete, and its copy of a backup store's credentials with the policy",
+			why: "delete the certificates of a removed replica, the Secrets of a login that is dropped, " +
+				"and the operator's copy of a backup store's credentials when it is no longer needed",
 			groups:    []string{""},
 			resources: []string{"secrets"},
 			verbs:     []string{"delete"},

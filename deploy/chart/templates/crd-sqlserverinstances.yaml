@@ -1189,12 +1189,12 @@ spec:
                   ifArchiveExists:
                     description: 'What a new server does if the store has backups
                       of a server with the same namespace and name. Restore: it restores
-                      them, so one manifest serves the first start and the rebuild.
-                      Wait: it stays closed until this field is changed. StartEmpty:
-                      it starts empty. If the field is not set, it starts empty, and
-                      reports the earlier backups until a person confirms that. The
-                      field acts once, on empty volumes, and not if restoreFrom is
-                      set.'
+                      them, so the manifest that created a server also recovers it
+                      after a disaster. Wait: it accepts no clients until this field
+                      is changed. StartEmpty: it starts empty. If the field is not
+                      set, it starts empty, and reports the earlier backups until
+                      a person confirms that they are not wanted. The field acts once,
+                      on empty volumes, and not if restoreFrom is set.'
                     enum:
                     - Restore
                     - Wait
