@@ -61,7 +61,11 @@ func TestDeploy_Readme(t *testing.T) {
 	u.login(t, registryPassword)
 	u.inCheckout(t, `PATH="$home/tools:$PATH" && export GOPROXY=off && `+strings.Join(u.readme(t), " && "))
 
-	u.script = u.write(t, "built", `home=$(dirname "$0"); export PATH="$home/checkout/bin:$home/tools:$PATH"; eval "$1"`)
+	u.script = u.write(
+		t,
+		"built",
+		`home=$(dirname "$0"); export PATH="$home/checkout/bin:$home/tools:$PATH"; eval "$1"`,
+	)
 	u.sh(t, awaitHealthy).must(t, 0)
 	u.removeEverything(t)
 }

@@ -92,8 +92,11 @@ func (r *reader) checkNotNoted(ctx context.Context, file chain.File, stored stor
 		return err
 	}
 
-	return r.newProblem(file.Key, fmt.Errorf("a restore has found it damaged; put it back from a version or a copy "+
-		"of the bucket, or, if it is whole, delete the note %s", r.Key(key)))
+	return r.newProblem(
+		file.Key,
+		fmt.Errorf("a restore has found it damaged; put it back from an earlier object version or a copy "+
+			"of the bucket, or, if it is whole, delete the note %s", r.Key(key)),
+	)
 }
 
 // A manifest is written right after its files. One that the store dates much later has probably been replaced. A store

@@ -244,7 +244,7 @@ func asNamedError(err error) error {
 	if problem, ok := errors.AsType[*Problem](err); ok {
 		return &NamedError{backup.NewObstacle(backup.ObstacleFile,
 			problem.Error(),
-			"put it back from a version or a copy of the bucket")}
+			"put it back from an earlier object version or a copy of the bucket")}
 	}
 
 	return err

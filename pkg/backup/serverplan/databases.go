@@ -144,10 +144,12 @@ func (p *planner) explainEmptyArchive(ctx context.Context, problems []*archive.P
 	}
 
 	if len(folders) > 0 {
-		return newRefusal(backup.ObstacleArchive,
+		return newRefusal(
+			backup.ObstacleArchive,
 			"archive "+p.Archive+" has backup files, but has lost their manifests: "+ListNames(folders),
-			"put its folder catalog/ back from a version or a copy of the bucket; or name another archive, "+
-				"and then download the files in its folder data/, and give them to the command database import")
+			"put its folder catalog/ back from an earlier object version or a copy of the bucket; or name another archive, "+
+				"and then download the files in its folder data/, and give them to the command database import",
+		)
 	}
 
 	return newRefusal(backup.ObstacleArchive,

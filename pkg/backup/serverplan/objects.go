@@ -39,7 +39,7 @@ func ReadObjects(ctx context.Context, a *archive.Archive, setKey string, recover
 	i := slices.IndexFunc(all, func(o archive.ServerObject) bool { return o.Key == setKey })
 	if i < 0 {
 		return Objects{}, newRefusal(backup.ObstacleFile, a.Key(setKey)+" is missing in the store",
-			"put it back from a version or a copy of the bucket")
+			"put it back from an earlier object version or a copy of the bucket")
 	}
 
 	return readSetWithLaterCertificates(ctx, a, all[i:], recoveryKey)

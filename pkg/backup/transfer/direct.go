@@ -204,7 +204,7 @@ func newDamagedError(format string, args ...any) error {
 	return &store.Error{
 		Reason:  store.ReasonDamaged,
 		Message: fmt.Sprintf(format, args...),
-		Remedy: "recover the object from a version or a copy of the bucket, or restore to a time that " +
+		Remedy: "recover the object from an earlier object version or a copy of the bucket, or restore to a time that " +
 			"does not need it",
 	}
 }

@@ -109,7 +109,7 @@ func (k *keeper) problemsOfLostBackups() []backup.Problem {
 			Severity: backup.SeverityFailing,
 			Reason:   reasonKeptBackupLost,
 			Message:  "backup " + lost.Name + " cannot be restored whole: " + lost.Why,
-			Remedy:   "put back what is missing from a version or a copy of the bucket, or release the backup",
+			Remedy:   "put back what is missing from an earlier object version or a copy of the bucket, or release the backup",
 			Steps: []advice.Step{advice.Look("If the file is gone for good, release the backup. To see the backups",
 				advice.For(k.Config.Namespace, k.Config.Name).ListBackups())},
 		})

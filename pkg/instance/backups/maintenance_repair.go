@@ -64,7 +64,7 @@ func (m *maintenance) repairIfDue() {
 			}
 
 			m.recordProblem(reasonObjectNotRepaired, backup.SeverityNote, "cannot repair the archive",
-				"put the object back from a version or a copy of the bucket; "+
+				"put the object back from an earlier object version or a copy of the bucket; "+
 					"or delete it once the store allows that, and it is written again within an hour", failure)
 		}
 	})

@@ -219,7 +219,10 @@ func backupEntries() []Entry {
 				"in the folder named/. The operator checks these backups once a day, and after each start or change " +
 				"of the primary.",
 			Steps: []Step{
-				byHand("Put the missing file back from a version or a copy of the bucket", outsideKubernetes),
+				byHand(
+					"Put the missing file back from an earlier object version or a copy of the bucket",
+					outsideKubernetes,
+				),
 				stopChangesInBucket.then(),
 			},
 			Look: []string{"See what is missing: kubectl mssql status NAME"},

@@ -16,20 +16,21 @@ func rebuildEntries() []Entry {
 				"were lost. Applications can write, but they do not find their data.",
 			Steps: []Step{
 				look("See which databases the earlier archives have", plugin("backup", "list", "--store", "URL")),
-				do("To get a database back, restore it. Add --replace if an empty one has its name",
+				do("To get a database back without logins and jobs, restore it. Add --replace if an empty one has "+
+					"its name",
 					plugin("restore", atServer, "--database", atDatabase, "--archive", "ARCHIVE")),
 				do("If the earlier databases are not wanted, confirm the empty start",
 					kubectl("annotate", atKind, atServer, "kubectl-mssql.io/confirm-empty-start=ARCHIVE")),
 			},
 			Do: []string{
-				"Restoring single databases does not bring back logins and jobs. If you need those, rebuild the " +
-					"server as described next, before you restore any database. Once the databases are restored, " +
-					"only a new server with spec.restoreFrom can get the earlier logins and jobs.",
 				"To get databases, logins and jobs back, rebuild the server instead. Stop the applications, and set " +
 					"spec.backup.ifArchiveExists to Restore in the manifest. Save this server's recovery key, which " +
 					"decrypts the logins and jobs in its backups. In the Secret with that key, add the earlier " +
 					"server's key as a second line. Then delete the resource and its PVCs, and apply the manifest " +
 					"again. What was written since the empty start is then only in the backups of the deleted server.",
+				"If you have already restored all the databases singly, a rebuild uses this server's backups, which " +
+					"lack the earlier logins and jobs. To get those, create a server with the earlier archive in " +
+					"spec.restoreFrom.",
 			},
 			Meaning: Meaning{Impact: NotRestored, EndedBy: v1alpha1.WaitsForUser},
 		},

@@ -1,5 +1,5 @@
 // Command sqlservr is the process of the simulated SQL Server: the same paths, variables,
-// ports, signals, exit codes and error log as the image's /opt/mssql/bin/sqlservr 
+// ports, signals, exit codes and error log as the image's /opt/mssql/bin/sqlservr
 // (FG 7). It is a test tool and no part of the product.
 //
 // Beside SQL Server's settings it knows knobs of its own, from the environment or from
