@@ -86,6 +86,8 @@ func (o *options) run(ctx context.Context, name string) error {
 		if err := checkNamesAreFree(ctx, kube, server.Of(object)); err != nil {
 			return err
 		}
+
+		o.warnOfMissingPullSecrets(ctx, kube, object)
 	}
 
 	if unused := server.DescribeUnusedResources(server.Of(object).ServerSpec(), ""); unused != "" && !o.quiet {

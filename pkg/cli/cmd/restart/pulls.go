@@ -2,7 +2,6 @@ package restart
 
 import (
 	"context"
-	"time"
 
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -12,19 +11,15 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/topics/installation"
 )
 
-const findOperatorTimeout = 5 * time.Second
-
-// addMissingPullSecret warns if the next pod may be unable to pull the operator's image. A user who may not read the
-// operator's settings gets no warning.
+// addMissingPullSecret warns if the next pod may be unable to pull the operator's image.
 func (o *Options) addMissingPullSecret(ctx context.Context, plan *change.Plan, resource client.Object) {
-	ctx, cancel := context.WithTimeout(ctx, findOperatorTimeout)
-	defer cancel()
-
-	operators, _ := installation.Find(ctx, o.Client)
-	for _, operator := range operators {
-		if problem, remedy := operator.FindMissingPullSecret(resource, o.Factory.Program()); problem != "" {
-			plan.Add("risk", "%s; %s", problem, remedy)
-		}
+	if problem, remedy := installation.AskForMissingPullSecret(
+		ctx,
+		o.Client,
+		resource,
+		o.Factory.Program(),
+	); problem != "" {
+		plan.Add("risk", "%s; %s", problem, remedy)
 	}
 }
 

@@ -41,7 +41,7 @@ func needsByVerb() map[string]Need {
 		},
 		"create ag": {
 			Level: Operate,
-			Rules: append(slices.Concat(freeNameRules(), cpuLimitRules(), backupStoreRules(), restoreFromRules()),
+			Rules: append(slices.Concat(freeNameRules(), cpuLimitRules(), backupStoreRules(), newServerSecretRules()),
 				rule("create the group", v1alpha1.Group, groups, InNamespace, "create"),
 				rule("wait until it is healthy", v1alpha1.Group, groups, InNamespace, "get"),
 				optional(rule("tell at once that an image cannot be pulled", "", "pods", InNamespace, "list")),
@@ -49,7 +49,7 @@ func needsByVerb() map[string]Need {
 		},
 		"create instance": {
 			Level: Operate,
-			Rules: append(slices.Concat(freeNameRules(), cpuLimitRules(), backupStoreRules(), restoreFromRules()),
+			Rules: append(slices.Concat(freeNameRules(), cpuLimitRules(), backupStoreRules(), newServerSecretRules()),
 				rule("create the instance", v1alpha1.Group, instances, InNamespace, "create"),
 				rule("wait until it is running", v1alpha1.Group, instances, InNamespace, "get"),
 				optional(rule("warn of volumes that cannot move",
@@ -635,10 +635,11 @@ func backupStoreRules() []Rule {
 	}
 }
 
-// restoreFromRules returns the optional permissions for creating a server from backups: reading the Secrets of the
-// store, and storing the recovery key.
-func restoreFromRules() []Rule {
+// newServerSecretRules returns the optional permissions for the Secrets of a new server: checking its pull Secrets,
+// reading the store that it is restored from, and storing the recovery key.
+func newServerSecretRules() []Rule {
 	return []Rule{
+		atLevel(Data, optional(rule("--image-pull-secret: check that it exists", "", "secrets", InNamespace, "get"))),
 		atLevel(Data, optional(rule("--restore-secret, --recovery-key-secret: read the store for the plan",
 			"", "secrets", InNamespace, "get"))),
 		atLevel(Install,

@@ -3,6 +3,7 @@ package installation
 import (
 	"context"
 	"fmt"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -13,6 +14,29 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/terminal/ui"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/manifests"
 )
+
+const findOperatorTimeout = 5 * time.Second
+
+// AskForMissingPullSecret is FindMissingPullSecret for the operators of the cluster. A user who may not read their
+// settings gets empty texts.
+func AskForMissingPullSecret(
+	ctx context.Context,
+	reader client.Reader,
+	resource client.Object,
+	program cmdline.Program,
+) (problem, remedy string) {
+	ctx, cancel := context.WithTimeout(ctx, findOperatorTimeout)
+	defer cancel()
+
+	operators, _ := Find(ctx, reader)
+	for _, operator := range operators {
+		if problem, remedy = operator.FindMissingPullSecret(resource, program); problem != "" {
+			return problem, remedy
+		}
+	}
+
+	return "", ""
+}
 
 // FindMissingPullSecret returns a problem and its remedy if this operator manages the group or instance, and its image
 // needs a pull Secret that the resource does not name. Otherwise both texts are empty.
