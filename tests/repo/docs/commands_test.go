@@ -372,3 +372,18 @@ func TestCommands_OfThePagesDownloadNoSourceOfOurs(t *testing.T) {
 		}
 	}
 }
+
+// Without --build-from, a plugin for macOS tries to download its own source. The help shows every form.
+func TestCommands_OfThePagesBuildTheImageFromTheCheckout(t *testing.T) {
+	t.Parallel()
+
+	push := regexp.MustCompile(`(?m)^ *kubectl mssql (install|upgrade) .*--push.*`)
+
+	for name, page := range manual(t) {
+		for _, command := range push.FindAllString(page, -1) {
+			if !strings.Contains(command, "--build-from") && !strings.HasPrefix(name, "docs/reference/cli/") {
+				t.Errorf("%s: %s", name, command)
+			}
+		}
+	}
+}

@@ -154,14 +154,18 @@ func (p *Pusher) namedProgramsHint(architectures []string) string {
 		archives = append(archives, archiveName(architecture))
 	}
 
-	return "name this version's archive for Linux, its static binary or its checkout: " +
-		p.WithFlag("build-from", archives...)
+	return p.buildFromHint(archives)
+}
+
+// buildFromHint returns the advice to build from the plugin's checkout, or else from the files.
+func (p *Pusher) buildFromHint(files []string) string {
+	return "in the checkout that this plugin was built from, run: " + p.WithFlag("build-from", ".") +
+		"\n       or name this version's archive or static binary for Linux: " + p.WithFlag("build-from", files...)
 }
 
 // missingProgramHint returns the advice for an architecture that has no program.
 func (p *Pusher) missingProgramHint(missing string, architectures []string, nodeSelector map[string]string) string {
-	hint := "name this version's archive for Linux, its static binary or its checkout: " +
-		p.WithFlag("build-from", append(slices.Clone(p.BuildFrom), archiveName(missing))...)
+	hint := p.buildFromHint(append(slices.Clone(p.BuildFrom), archiveName(missing)))
 
 	isAvoidable := missing != serverArchitecture && len(architectures) > 1 && len(p.Architectures) == 0
 	if isAvoidable {

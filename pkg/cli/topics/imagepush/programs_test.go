@@ -204,6 +204,7 @@ func TestChoosePrograms_SaysWhyThePluginHasNone(t *testing.T) {
 	_, err := pusherOf(static).choosePrograms(t.Context(), []string{"amd64", "arm64"}, map[string]string{"pool": "a"})
 	checkRefusal(t, err, `for linux/arm64 .* is built for amd64, and it comes from a checkout`,
 		"install --node-selector=kubernetes.io/arch=amd64,pool=a")
+	checkRefusal(t, err, `it comes from a checkout`, "install --build-from=.\n")
 
 	_, err = pusherOf(onMac).choosePrograms(t.Context(), []string{"amd64"}, nil)
 	checkRefusal(t, err, `is built for darwin, and its source cannot be downloaded: .*v1.0.0`, "_linux_amd64.tar.gz")
