@@ -45,7 +45,7 @@ func TestRunning_StatusAndPauseKnowTheWork(t *testing.T) {
 	a.Add(t, verbtest.BusyDatabase("reports", v1alpha1.ReasonRestoring))
 	verbtest.Run(t, a, "status", "reports").
 		Want(t, exit.OK, "a restore of database erp is in progress on reports-0 (w1)")
-	verbtest.Run(t, a, "status", "sales").Want(t, exit.OK, "the rollout is replacing the pod of sales-1")
+	verbtest.Run(t, a, "status", "sales").Want(t, exit.OK, "the rollout is waiting for sales-1 to be back in a new pod")
 	verbtest.Run(t, a, "pause", "sales", "--dry-run").Want(t, exit.OK, "pause sales --now")
 	verbtest.FakeGroupOperator(t, a)
 	verbtest.Run(t, a, "pause", "sales", "--now").Want(t, exit.OK, "this interrupts it")

@@ -139,7 +139,7 @@ func workOfServer(view server.View) (all []Work) {
 		all = append(all, Work{
 			Kind:    PodReplacement,
 			Replica: name,
-			Message: "the rollout is replacing the pod of " + name,
+			Message: "the rollout is waiting for " + name + " to be back in a new pod",
 		})
 	}
 
