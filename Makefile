@@ -20,7 +20,8 @@ GOLANGCI_VERSION := v2.15.0
 export KUBECTL_MSSQL_CACHE := $(CACHE)
 
 # Only Microsoft's image has license terms, so a command that accepts them is not meant for the simulator.
-ifeq ($(origin ACCEPT_EULA)/$(strip $(SQLSERVER_IMAGE)),command line/)
+GOALS_WITH_A_SERVER := $(filter demo smoke contract e2e% bench-%,$(MAKECMDGOALS))
+ifneq ($(and $(GOALS_WITH_A_SERVER),$(ACCEPT_EULA),$(if $(strip $(SQLSERVER_IMAGE)),,simulated)),)
 $(error ACCEPT_EULA is given without SQLSERVER_IMAGE, so the simulated SQL Server would run. Add SQLSERVER_IMAGE=IMAGE, or leave out ACCEPT_EULA)
 endif
 

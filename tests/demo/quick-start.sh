@@ -5,9 +5,10 @@ cd "$(dirname "$0")/../.."
 
 page=docs/getting-started.md
 work=$(mktemp -d)
-trap 'make demo-down CLUSTER=local >&2; rm -rf "$work"' EXIT
+export CLUSTER=local
+trap 'make demo-down >&2; rm -rf "$work"' EXIT
 . tests/support/isolate/env.sh
-unset MAKEFLAGS MAKELEVEL
+unset MAKEFLAGS MAKELEVEL SQLSERVER_IMAGE ACCEPT_EULA
 
 # on_terminal prints what a command leaves on a terminal of 100 columns without color. A spinner ends with a carriage
 # return, and is dropped.

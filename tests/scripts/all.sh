@@ -80,7 +80,7 @@ print_table() {
 }
 
 # A suite counts only in full, so these variables of the Makefile must not narrow it.
-unset MAKEFLAGS PART CLUSTER SQLSERVER_IMAGE REST KEEP RULES TRIES FIRST
+unset MAKEFLAGS PART CLUSTER SQLSERVER_IMAGE ACCEPT_EULA REST KEEP RULES TRIES FIRST
 
 [ "$results" != "bin/test-$section/uncommitted" ] || rm -rf "$results"
 mkdir -p "$results"

@@ -90,7 +90,7 @@ mkdir -p $built
 compile_programs() {
   # A plugin that make build has linked is not linked again.
   [ ! -f bin/kubectl-mssql ] || ln -f bin/kubectl-mssql $built/
-  compile_with_progress $built "the plugin and the $name" ./cmd/kubectl-mssql "./tests/$name" "$@"
+  compile_with_progress $built "the plugin and the program that starts and stops the $name" ./cmd/kubectl-mssql "./tests/$name" "$@"
   ln -f $built/kubectl-mssql bin/
 }
 

@@ -19,8 +19,8 @@ func TestMake_SaysWhichLineCanRun(t *testing.T) {
 	const realServer = "SQLSERVER_IMAGE=example.com/server:1 ACCEPT_EULA=Y"
 	appleSilicon := map[string]string{"uname": mac + "arm64", "docker": ""}
 	for name, c := range map[string]struct {
-		programs   map[string]string
-		line, want string
+		programs        map[string]string
+		env, line, want string
 	}{
 		"not root": {programs: nil, line: "demo", want: "make demo CLUSTER=kind"},
 		"root on macOS": {
@@ -47,6 +47,12 @@ func TestMake_SaysWhichLineCanRun(t *testing.T) {
 			line:     "smoke CLUSTER=current SQL_SERVER_IMAGE=example.com/server:1 ACCEPT_EULA=Y",
 			want:     "the simulated SQL Server would run",
 		},
+		"a misspelled image in the environment": {
+			env:  "SQL_SERVER_IMAGE=example.com/server:1 ACCEPT_EULA=Y",
+			line: "demo CLUSTER=current",
+			want: "the simulated SQL Server would run",
+		},
+		"nothing runs":            {line: "demo-down CLUSTER=current ACCEPT_EULA=Y", want: "go was called"},
 		"claims without an image": {programs: nil, line: "contract ACCEPT_EULA=Y", want: "without SQLSERVER_IMAGE"},
 		"all is well": {
 			programs: nil,
@@ -72,7 +78,7 @@ func TestMake_SaysWhichLineCanRun(t *testing.T) {
 
 		sh.Link(t, printed.Root(t), "checkout")
 
-		if said, err := sh.Try(t, "make -C checkout "+c.line); err == nil || !strings.Contains(said, c.want) {
+		if said, err := sh.Try(t, c.env+" make -C checkout "+c.line); err == nil || !strings.Contains(said, c.want) {
 			t.Errorf("%s: want %q, got %v:\n%s", name, c.want, err, said)
 		}
 	}
