@@ -74,3 +74,9 @@ apiVersion: kubectl-mssql.io/v1alpha1
 kind: SQLServerAvailabilityGroup
 metadata: {name: demo, namespace: test}
 spec: {acceptEula: "Y", replicas: [{}, {}]}
+---
+{apiVersion: v1, kind: Pod, metadata: {name: demo-0, namespace: demo}, spec: {containers: [{name: mssql, image: example.com/mssql}]}}
+---
+{apiVersion: v1, kind: Service, metadata: {name: demo, namespace: demo}, spec: {ports: [{port: 1433}]}}
+---
+{apiVersion: v1, kind: ResourceQuota, metadata: {name: demo, namespace: demo}}
