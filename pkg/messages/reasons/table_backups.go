@@ -47,8 +47,8 @@ func backupEntries() []Entry {
 				"The credentials are in the Secret that credentialsSecretRef names. A change of that Secret takes " +
 					"effect within a minute.",
 				"If the volume has no space for a full backup, expand it: kubectl mssql resize NAME --storage SIZE",
-				"If a transaction log is damaged, take the steps that status prints, in their order. Those steps " +
-					"keep the committed transactions that a restore would lose.",
+				"If a transaction log is damaged, do not restore the database, which would lose the newest " +
+					"commits. Take the steps that this command prints, in their order: kubectl mssql status NAME",
 				"If the primary runs an older instance manager: kubectl mssql restart NAME",
 			},
 			Meaning: Meaning{

@@ -214,8 +214,8 @@ func loginEntries() []Entry {
 			Name:  "BackupJobsIdle",
 			Title: "Backup jobs make no backup",
 			Summary: "A SQL Server Agent job that should take backups takes none. The job backs up only on the " +
-				"group's preferred backup replica, which is a secondary. But it never runs there, because the " +
-				"operator enables the jobs that it copies only on the primary.",
+				"group's preferred backup replica, which is a secondary. But with spec.serverObjects.jobs set to " +
+				"Sync, jobs are disabled on the secondaries, so the job never runs there.",
 			Steps: []Step{
 				do("Connect to the primary, and set the group's backup preference to PRIMARY",
 					plugin("sql", atServer)),

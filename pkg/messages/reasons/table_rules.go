@@ -134,10 +134,10 @@ func ruleEntries() []Entry {
 			do: "No action needed: the operator tries again.",
 		},
 		{
-			title: "A lower number on the server is recorded",
-			summary: "If commits wait for fewer secondaries than the group's Kubernetes Lease records, the operator " +
-				"first lowers the number in the Lease. A failover relies on that record, so it must never claim more " +
-				"copies of a commit than exist.",
+			title: "Required secondaries lowered with T-SQL",
+			summary: "The operator records in the group's Kubernetes Lease how many secondaries each commit waits " +
+				"for. If SQL Server has a lower number, the operator lowers its record to match. " +
+				"A failover relies on that record, so it must never claim more copies of a commit than exist.",
 			do: "Do not change REQUIRED_SYNCHRONIZED_SECONDARIES_TO_COMMIT with T-SQL. " +
 				"Use spec.requiredSynchronizedSecondariesToCommit.",
 		},
