@@ -34,7 +34,7 @@ func TestCreate_WarnsOfAMissingPullSecret(t *testing.T) {
 		t.Errorf("without the flag: %s", said)
 	}
 
-	if said := create("instance", "typo", "--image-pull-secret=regsitry"); !strings.Contains(said, "does not exist") {
+	if said := create("instance", "other", "--image-pull-secret=absent"); !strings.Contains(said, "does not exist") {
 		t.Errorf("with a Secret that does not exist: %s", said)
 	}
 
