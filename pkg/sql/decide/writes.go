@@ -304,13 +304,23 @@ func (p Pass) commitsAreSlow(primary *ag.Replica) bool {
 	return commitWaits || configurationWaits || canceledCommitMayWait || waitsInVain
 }
 
-// isGoneUnnoticed reports whether the primary still counts on a secondary that has stopped, or has lost its role.
+// isGoneUnnoticed reports whether the primary still counts on a secondary that has stopped, has lost its role, or has
+// given up its session.
 func isGoneUnnoticed(replica ag.Replica) bool {
 	// A firewall can refuse the operator too, so the kubelet or the instance manager must agree.
 	isStarting := replica.Manager.Reach == ag.ReachOK && replica.Manager.StartedAgo < time.Minute
 	hasStopped := replica.Local.Reach == ag.ReachRefused && (!replica.Pod.Ready || isStarting)
 
-	return (hasStopped || replica.Local.Role == ag.RoleResolving) && repair.IsCountedOn(replica)
+	return repair.IsCountedOn(replica) &&
+		(hasStopped || replica.Local.Role == ag.RoleResolving || hasGivenUpSession(replica))
+}
+
+// hasGivenUpSession reports whether a secondary receives no log for a copy that the primary takes for synchronized.
+func hasGivenUpSession(secondary ag.Replica) bool {
+	return slices.ContainsFunc(secondary.Local.Databases, func(own ag.Database) bool {
+		seen := findDatabase(secondary.SeenByPrimary.Databases, own.Name)
+		return own.Sync == ag.SyncNotSynchronizing && seen != nil && seen.Sync == ag.SyncSynchronized
+	})
 }
 
 // countSynchronized counts the secondaries on which the database is synchronized.

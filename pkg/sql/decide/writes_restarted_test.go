@@ -35,3 +35,25 @@ func TestAShortWaitIsSlowIfASynchronizedSecondaryHasLostItsRole(t *testing.T) {
 		}
 	}
 }
+
+// A primary that was frozen can keep a session that its secondary has already given up.
+func TestAShortWaitIsSlowIfASecondaryHasGivenUpItsSession(t *testing.T) {
+	t.Parallel()
+
+	for seenByPrimary, want := range map[ag.SyncState]bool{ag.SyncSynchronized: true, ag.SyncNotSynchronizing: false} {
+		in := settledInput(t)
+
+		secondary := in.Snapshot.Find("mssql-1")
+		secondary.Local.Databases = append(secondary.Local.Databases,
+			ag.Database{Name: "other", Sync: ag.SyncNotSynchronizing})
+		secondary.SeenByPrimary.Databases = append(secondary.SeenByPrimary.Databases,
+			ag.Database{Name: "other", Sync: seenByPrimary})
+
+		primary := in.Snapshot.Find("mssql-0")
+		primary.Local.LockWait = time.Millisecond
+
+		if got := (Pass{Snapshot: in.Snapshot}).commitsAreSlow(primary); got != want {
+			t.Errorf("the primary shows the copy as %s: commits are slow: %t, want %t", seenByPrimary, got, want)
+		}
+	}
+}
