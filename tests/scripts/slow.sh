@@ -53,7 +53,8 @@ stage "Race detector: other code with goroutines, browser, stores and clients" r
   $(except "$in_virtual_time" <<<"$concurrent") $(matching "$with_other_programs" <<<"$packages") || status=$?
 
 # The stage above leaves no processor time, so these start after it. Their time limit would run while they wait.
-unless_long beside "Longer schedules and checks of decisions" \
+# The schedules take half an hour when they share the processor, so they have a longer limit.
+time_limit=90m unless_long beside "Longer schedules and checks of decisions" \
   plain_tests -exec 'chrt --idle 0' -p 1 -run '^TestSlow_' $(matching "$only_computing" <<<"$with_slow_tests")
 # These tests are not compiled with the race detector, which makes them many times slower.
 unless_long beside "Pairs of features" plain_tests -exec 'chrt --idle 0' -run '^TestSlow_.*Features' ./pkg/instance
