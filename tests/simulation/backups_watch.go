@@ -67,13 +67,9 @@ func (b *backups) watchClaims() {
 // checkClaim returns an error if the store cannot restore a database to each moment of the claimed window.
 func (b *backups) checkClaim(id, name string, claim backup.Window) error {
 	// A backup that ended just before a promotion counts as a deposed primary's until the new one has
-	// backed up its log. If the databases have no moment in common, the newest backup is the one at From.
-	newest := slices.MaxFunc([]time.Time{claim.From, claim.Until}, time.Time.Compare)
-
-	for _, t := range slices.Backward(b.ledger.terms) {
-		if before := t.since.Sub(newest); before > 0 && before < maxTermBackdating {
-			return nil
-		}
+	// backed up its log. If the databases have no moment in common, From is the newest backup of one of them too.
+	if b.isJustBeforePromotion(claim.Until) || (claim.From.After(claim.Until) && b.isJustBeforePromotion(claim.From)) {
+		return nil
 	}
 
 	// Until is that of the database that lags most, and it advances without a backup while nothing is committed.
@@ -122,6 +118,17 @@ func (b *backups) checkClaim(id, name string, claim backup.Window) error {
 	}
 
 	return nil
+}
+
+// isJustBeforePromotion reports whether a later term can say that it had already begun at that moment.
+func (b *backups) isJustBeforePromotion(at time.Time) bool {
+	for _, t := range b.ledger.terms {
+		if before := t.since.Sub(at); before > 0 && before < maxTermBackdating {
+			return true
+		}
+	}
+
+	return false
 }
 
 // planRestore asks the product's planner, without the store's delays and outages.
