@@ -295,6 +295,7 @@ func (c *cluster) onLabelsChanged() {
 
 	c.world.recordFact("labels", "primary %v", primaries)
 	c.checkLabelledPrimaries(primaries)
+	c.checker.recordRouting()
 
 	if len(primaries) > 1 {
 		c.reportViolation("labels: %s carry the primary's label at once", strings.Join(primaries, " and "))

@@ -24,6 +24,10 @@ type verdictCheck struct {
 	// servedBy is the replica that last acknowledged a commit while its pod had the primary's label, at servedAt.
 	servedBy *node
 	servedAt time.Duration
+	// routedTo is the replica whose pod has the primary's label. When the label last left a pod, commits on its replica
+	// had failed since failingWhenUnrouted.
+	routedTo            *node
+	failingWhenUnrouted time.Duration
 	// states are the verdicts in order, without repetitions, and reasons their texts.
 	states  []ag.WriteState
 	reasons []string
@@ -83,6 +87,16 @@ func (k *checker) recordServiceCommit(n *node) {
 		k.verdicts.servedBy = n
 		k.verdicts.servedAt = k.cluster.world.now()
 	}
+}
+
+// recordRouting records where the write Service leads after a change of labels.
+func (k *checker) recordRouting() {
+	before, after := k.verdicts.routedTo, k.cluster.labelledPrimary()
+	if before != nil && after == nil {
+		k.verdicts.failingWhenUnrouted = min(k.failingOn(before), k.cluster.world.now())
+	}
+
+	k.verdicts.routedTo = after
 }
 
 // recordLeaseRenewal records a renewal of a server's write lease. If the lease had lapsed, a client's earlier failure
@@ -147,13 +161,19 @@ func (k *checker) longestFailingWriter(n *node) *writer {
 }
 
 // failingSince returns when commits through the write Service began to fail, or now while they succeed. If no pod has
-// the primary's label, they have failed since the newest commit on any replica.
+// the primary's label, they have failed since the newest commit on any replica. Removing the label does not turn a wait
+// that was excused into a failure.
 func (k *checker) failingSince() time.Duration {
-	if k.cluster.labelledPrimary() == nil {
-		return k.lastAck + idlePace + idlePace/4
+	if primary := k.cluster.labelledPrimary(); primary != nil {
+		return k.failingOn(primary)
 	}
 
-	client := k.longestFailingWriter(k.cluster.labelledPrimary())
+	return max(k.lastAck+idlePace+idlePace/4, k.verdicts.failingWhenUnrouted)
+}
+
+// failingOn returns that time for the replica to which the write Service leads.
+func (k *checker) failingOn(primary *node) time.Duration {
+	client := k.longestFailingWriter(primary)
 	if client == nil {
 		return k.cluster.world.now()
 	}
