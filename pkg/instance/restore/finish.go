@@ -99,7 +99,8 @@ func (j *job) recoverDatabase(ctx context.Context, conn mssql.Conn) (*database, 
 		return nil, fmt.Errorf("database %s %w while it was being restored", j.note.Name, errDropped)
 	// Wait for the recovery, unless the job is canceled.
 	case (db.state == ag.DatabaseRecovering || db.state == ag.DatabaseRecoveryPending) && j.canceled.Err() == nil:
-		return nil, &ag.Error{Kind: ag.ErrTimeout, Message: fmt.Sprintf("database %s is %s", db.name, db.state)}
+		message := fmt.Sprintf("database %s is %s; see the error log of %s", db.name, db.state, j.Identity.Pod)
+		return nil, &ag.Error{Kind: ag.ErrTimeout, Message: message}
 	case db.state != ag.DatabaseOnline:
 		return nil, fmt.Errorf("%w, because it may have been open: %s is %s; see the error log of %s",
 			errKeepDatabase, db.name, db.state, j.Identity.Pod)
