@@ -138,17 +138,14 @@ func (c *certificateTracker) saveAllAgain() {
 	c.saveJob.dueAt = 0
 }
 
-// saveIfDue makes sure that the archive has the server's newest certificate, and all that its backups need.
-// It does so every minute, and at once when the newest certificate has not been tried yet.
+// saveIfDue makes sure that the archive has the certificates that the server uses, and all that its backups need.
+// It does so every minute, and at once when one in use has not been tried yet.
 func (c *certificateTracker) saveIfDue() {
-	var needed []string
-	if newest := c.newestCertificate(); newest != "" {
-		needed = append(needed, newest)
-	}
-
 	if c.saveJob.isRunning {
 		return
 	}
+
+	needed := c.certificatesInUse()
 
 	mustSaveNow := c.isDue(&c.saveJob) || len(c.filterToSave(slices.Clone(needed))) > 0
 	if !mustSaveNow {

@@ -354,3 +354,17 @@ func TestDroppedCertificate_StaysDroppedAfterAReadingThatDidNotAskForIt(t *testi
 		synctest.Wait()
 	})
 }
+
+// No manifest names a certificate that encrypts a database only between two log backups.
+func TestCertificate_IsSavedWhenItEncryptsADatabaseBeforeAnyBackupNamesIt(t *testing.T) {
+	inEncryptingWorld(t, 0, func(w *encryptingWorld) {
+		w.change(func() { w.policy.LogIntervalSeconds = 300 })
+		w.encryptOrders(true, false)
+
+		n := w.primary()
+		n.sql("CREATE CERTIFICATE own WITH SUBJECT = 'tde'")
+		n.sql("USE orders; CREATE DATABASE ENCRYPTION KEY WITH ALGORITHM = AES_256 ENCRYPTION BY SERVER CERTIFICATE own")
+
+		w.until("it is saved", 10*time.Second, func() bool { return len(w.saved()) == 2 })
+	})
+}

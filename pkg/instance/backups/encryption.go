@@ -67,6 +67,22 @@ func (e *environment) newestCertificate() string {
 	return strings.ToLower(cmp.Or(e.deps.Keys(), &ag.Keys{}).Newest.Thumbprint)
 }
 
+// certificatesInUse returns the thumbprints of the newest certificate, and of those on the server that have encrypted a
+// database. One that did so only between two log backups is in no manifest, but a restore to that time needs it.
+func (e *environment) certificatesInUse() []string {
+	keys := cmp.Or(e.deps.Keys(), &ag.Keys{})
+
+	var thumbprints []string
+
+	for _, need := range keys.Needed {
+		if !keys.Lacks(need.Thumbprint) {
+			thumbprints = append(thumbprints, strings.ToLower(need.Thumbprint))
+		}
+	}
+
+	return thumbprints
+}
+
 // encryptionReport returns the state of backup encryption: how many databases still have an unencrypted newest full
 // backup, and whether the newest certificate is saved in the archive.
 func (c *certificateTracker) encryptionReport(situation rules.Situation) backup.Encryption {
