@@ -59,7 +59,7 @@ func (b *backups) recordPromotion(n *node) {
 			epoch:         b.cluster.checker.healing.record.Epoch,
 			forced:        forced,
 			forcedInPlace: !forced && wasLastPrimary && n.disk.Forced(database),
-			keepsEpoch:    op != nil && op.Kind == ag.OperationSwitchover && op.From == op.Target,
+			keepsEpoch:    isRequestedInPlace(op),
 			hasManager030: n.hasManager030,
 			initialValues: hardenedValues(n.disk),
 		})
@@ -286,3 +286,8 @@ func isAnnouncedAsLost(insert *ledgerWrite, loss namedLoss) bool {
 }
 
 func timeOfDay(t time.Time) string { return t.UTC().Format("15:04:05.000") }
+
+// isRequestedInPlace reports whether a switchover or a forced failover has named the running primary as its target.
+func isRequestedInPlace(op *ag.Operation) bool {
+	return op != nil && op.From == op.Target && (op.Kind == ag.OperationSwitchover || op.Kind == ag.OperationForced)
+}
