@@ -376,7 +376,7 @@ func ruleRemovals() []ruleRemoval {
 		{
 			rule:         "FORCE, consent",
 			description:  "the consent to a loss ends when the Lease shows that a primary has returned",
-			otherTests:   "pkg/sql/decide TestConsent_EndsOnlyWithAPrimaryThatThePersonHasNotSeen",
+			otherTests:   "pkg/sql/decide TestConsent_EndsOnlyIfThePersonMayHaveMissedAPrimary",
 			omit:         []string{ag.RuleConsentEndsWithOutage},
 			drawSchedule: onTopologies(drawReturnBehindFrozenStatus, twoSync),
 		},

@@ -60,6 +60,10 @@ func ruleWaitingRequest(v *view, d *draft) verdict {
 		d.dismissRequest(request, ResultRefused, ag.ReasonStaleView,
 			v.authority.Holder.Replica+" has taken up the primary role since the loss was accepted. "+
 				checkGroupAdvice(v))
+	case request.AllowDataLoss && v.wasLeaseLostSince(request):
+		d.dismissRequest(request, ResultRefused, ag.ReasonStaleView,
+			"the primary Lease was recreated after the loss was accepted, so a primary may have returned in between. "+
+				checkGroupAdvice(v))
 	case request.AllowDataLoss && sighting.Situation != v.situationFingerprint():
 		d.dismissRequest(request, ResultRefused, ag.ReasonStaleView,
 			"the primary or the set of replicas that respond has changed since the loss was accepted. "+
@@ -76,8 +80,8 @@ func ruleWaitingRequest(v *view, d *draft) verdict {
 
 // hasPrimaryReturned reports whether the Lease has a primary that the author of a forced failover has not seen in it.
 //
-// A new epoch alone does not end the consent. Failed promotions and a recreated Lease raise the epoch too, and a person
-// must be able to force a failover then.
+// A new epoch alone does not end the consent. Failed promotions raise the epoch too, and a person must be able to force
+// a failover then.
 func (v *view) hasPrimaryReturned(request *ag.Request) bool {
 	if request.ExpectedEpoch == nil || v.whyRecordIsLost() != "" || v.testOmits(ag.RuleConsentEndsWithOutage) {
 		return false
@@ -93,6 +97,17 @@ func (v *view) hasPrimaryReturned(request *ag.Request) bool {
 	}
 
 	return v.authority.Epoch != *request.ExpectedEpoch || v.authority.HasRenewalResumed(request.ExpectedRenewal)
+}
+
+// wasLeaseLostSince reports whether the Lease that the author of a forced failover has seen was recreated since. The
+// new one does not show whether a primary had returned, or whether the request was refused for that.
+func (v *view) wasLeaseLostSince(request *ag.Request) bool {
+	hasSeenLease := request.ExpectedEpoch != nil && *request.ExpectedEpoch > 0
+
+	// A recreated Lease lists the unknown holder of the lost one as a grant without a run.
+	return hasSeenLease && slices.ContainsFunc(v.authority.UnfencedGrants, func(grant ag.Grant) bool {
+		return grant.Run.IsEmpty() && grant.Epoch >= *request.ExpectedEpoch
+	})
 }
 
 // firstSightingOfRequest notes the state of the group when this process first sees a failover request.

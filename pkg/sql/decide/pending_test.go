@@ -7,7 +7,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-func TestConsent_EndsOnlyWithAPrimaryThatThePersonHasNotSeen(t *testing.T) {
+func TestConsent_EndsOnlyIfThePersonMayHaveMissedAPrimary(t *testing.T) {
 	t.Parallel()
 
 	const earlierRenewal = "2030-01-01T00:00:00.000000Z"
@@ -24,6 +24,12 @@ func TestConsent_EndsOnlyWithAPrimaryThatThePersonHasNotSeen(t *testing.T) {
 	freezeOutage := func(in *Input) { in.StaleStatus = &ag.Memory{NoPrimarySince: in.Now.Add(-time.Hour)} }
 	dropHolder := func(in *Input) { in.Authority.Holder = ag.Run{} }
 	loseLease := func(in *Input) { in.Authority = ag.Authority{} }
+	recreateLease := func(in *Input) {
+		in.Authority.UnfencedGrants = []ag.Grant{{Epoch: in.Authority.Epoch, RevokedAt: in.Now, MayBePromoted: true}}
+		in.Authority.Holder = ag.Run{}
+		in.Authority.Epoch++
+	}
+	seeRecreatedLease := func(in *Input) { in.Request.ExpectedEpoch = new(in.Authority.Epoch) }
 	leaveUnconfirmed := func(in *Input) { in.Authority.MaybePrimary = []string{"mssql-0"} }
 	seePromotion := func(in *Input) {
 		shown := ag.Authority{RenewalStamp: earlierRenewal, Operation: &ag.Operation{Phase: ag.PhasePromoting}}
@@ -41,6 +47,7 @@ func TestConsent_EndsOnlyWithAPrimaryThatThePersonHasNotSeen(t *testing.T) {
 			"the same run renews again":            {seeEarlierSilence},
 			"the promotion has succeeded":          {seePromotion},
 			"the recreated Lease has a primary":    {seeNoLease},
+			"the Lease that was seen is lost":      {losePrimary, recreateLease},
 			"an older plugin, and a frozen outage": {useOlderPlugin, freezeOutage},
 		},
 		false: {
@@ -51,7 +58,8 @@ func TestConsent_EndsOnlyWithAPrimaryThatThePersonHasNotSeen(t *testing.T) {
 			"refused promotions raise the epoch":  {losePrimary, raiseEpoch, dropHolder},
 			"unfinished promotions raise it":      {losePrimary, raiseEpoch, leaveUnconfirmed},
 			"the Lease is still lost":             {losePrimary, seeNoLease, loseLease},
-			"the recreated Lease has no primary":  {losePrimary, seeNoLease, dropHolder},
+			"the recreated Lease has no primary":  {losePrimary, seeNoLease, recreateLease},
+			"the recreated Lease was seen":        {losePrimary, recreateLease, seeRecreatedLease},
 			"the target is the one that returned": {raiseEpoch, targetPrimary},
 			"an older plugin":                     {useOlderPlugin, raiseEpoch},
 		},
