@@ -104,7 +104,7 @@ test-long: test-deps ## These three, with the tests that are slow and seldom fai
 	@KUBECTL_MSSQL_LONG=1 $(MAKE) --no-print-directory --keep-going --jobs=1 test test-ci test-slow $(LONG_SUITES)
 
 .PHONY: test-release
-test-release: ## What a release must pass besides CI, in about three hours, with one table; run it again to resume (ONLY=PATTERN)
+test-release: ## What a release must pass besides CI, in about four hours, with one table; run it again to resume (ONLY=PATTERN)
 	@tests/scripts/all.sh release 100
 
 .PHONY: test-all
