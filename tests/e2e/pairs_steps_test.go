@@ -86,9 +86,6 @@ func (p *pairScene) command(line string, more ...string) result {
 		pairPatience.String(),
 	})
 	r := p.e.plugin(p.t, pairPatience+time.Minute, args...)
-	if strings.Contains(r.stderr, "has changed since it was read") { // by the first change; a person tries again
-		r = p.e.plugin(p.t, pairPatience+time.Minute, args...)
-	}
 
 	if r.code == 0 &&
 		strings.Contains(strings.Join(strings.Fields(r.stdout+r.stderr), " "), "writes stop until enough are back") {

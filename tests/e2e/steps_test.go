@@ -59,7 +59,15 @@ type result struct {
 // plugin runs the real binary as a user would.
 func (e *env) plugin(t *testing.T, timeout time.Duration, args ...string) result {
 	t.Helper()
-	return e.run(t, timeout, filepath.Join(e.bin, "kubectl-mssql"), args...)
+
+	program := filepath.Join(e.bin, "kubectl-mssql")
+
+	r := e.run(t, timeout, program, args...)
+	if strings.Contains(r.stderr, "has changed since it was read") { // by an earlier change; a person tries again
+		r = e.run(t, timeout, program, args...)
+	}
+
+	return r
 }
 
 func (e *env) run(t *testing.T, timeout time.Duration, name string, args ...string) result {

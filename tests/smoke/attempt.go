@@ -87,8 +87,18 @@ func (a *attempt) mssql(args ...string) string {
 	return out
 }
 
-// change runs a verb that asks, and waits for its result.
-func (a *attempt) change(args ...string) { a.mssql(append(args, "--yes", "--timeout", "10m")...) }
+// change runs a verb that asks, and waits for its result. The verb refuses if the last steps of an earlier change
+// alter the group between its plan and its request. A person then tries again.
+func (a *attempt) change(args ...string) {
+	args = append(args, "--yes", "--timeout", "10m")
+
+	_, err := a.call(a.ctx, nil, args...)
+	if err != nil && strings.Contains(err.Error(), "has changed since it was read") {
+		_, err = a.call(a.ctx, nil, args...)
+	}
+
+	a.must(err)
+}
 
 // query returns the values of a result of one column, with blanks between them.
 func (a *attempt) query(ctx context.Context, server, database, batch string, flags ...string) (string, error) {
