@@ -19,12 +19,22 @@ type damageReview struct {
 	job backgroundJob
 	// isRequested is true if the next review must not wait for its time.
 	isRequested bool
+	// foundAsSecondary is true until the damage that this server has found as a secondary is reported. That is only a
+	// suspicion, also if the server has become the primary since.
+	foundAsSecondary bool
 	// isUnfinished is true if the last review has failed, or the primary has yet to check a suspected backup.
 	isUnfinished bool
 	// problems are the noted objects that the last review has found unusable.
 	problems []*archive.Problem
 	// hasNewsForKeeper is true if problems has changed since the kept backups were last checked.
 	hasNewsForKeeper bool
+}
+
+// requestReviewOfFinding has the note of a new finding written soon.
+func (r *archiveReader) requestReviewOfFinding() {
+	review := &r.damageReview
+	review.isRequested = true
+	review.foundAsSecondary = review.foundAsSecondary || !r.ownsArchive()
 }
 
 // reviewDamageIfDue writes the notes of the damage that this server has found, checks the backups that secondaries
@@ -38,8 +48,11 @@ func (r *archiveReader) reviewDamageIfDue() {
 		return
 	}
 
+	hasSuspicions := review.foundAsSecondary
+	arch, isOwner := r.store.archive, r.ownsArchive() && !hasSuspicions
+
 	review.isRequested = false
-	arch, isOwner := r.store.archive, r.ownsArchive()
+	review.foundAsSecondary = false
 
 	// A review can download a backup of any size.
 	r.startBackgroundJob(&review.job, repairInterval, noTimeout, func(ctx context.Context) func() {
@@ -49,6 +62,13 @@ func (r *archiveReader) reviewDamageIfDue() {
 		return func() {
 			if err != nil || result.WriteErr != nil {
 				review.job.dueAt = r.monotonicNow() + noteRetryPause
+			}
+
+			switch {
+			case hasSuspicions && err != nil:
+				review.foundAsSecondary = true
+			case hasSuspicions && r.ownsArchive():
+				review.isRequested = true // As the primary, it checks them itself.
 			}
 
 			review.isUnfinished = err != nil || result.AwaitsOwner

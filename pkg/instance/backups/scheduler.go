@@ -85,7 +85,7 @@ func NewScheduler(server *local.Server, site *spool.Site, deps Deps) *Scheduler 
 		tasks: task.NewQueue(),
 	}
 	s.findings.OnFinding = func() {
-		s.postToLoop(func() { s.archiver.reader.damageReview.isRequested = true })
+		s.postToLoop(func() { s.archiver.reader.requestReviewOfFinding() })
 	}
 
 	return s
