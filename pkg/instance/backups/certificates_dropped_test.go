@@ -363,7 +363,8 @@ func TestCertificate_IsSavedWhenItEncryptsADatabaseBeforeAnyBackupNamesIt(t *tes
 
 		n := w.primary()
 		n.sql("CREATE CERTIFICATE own WITH SUBJECT = 'tde'")
-		n.sql("USE orders; CREATE DATABASE ENCRYPTION KEY WITH ALGORITHM = AES_256 ENCRYPTION BY SERVER CERTIFICATE own")
+		n.sql("USE orders; CREATE DATABASE ENCRYPTION KEY WITH ALGORITHM = AES_256 " +
+			"ENCRYPTION BY SERVER CERTIFICATE own")
 
 		w.until("it is saved", 10*time.Second, func() bool { return len(w.saved()) == 2 })
 	})
