@@ -181,7 +181,7 @@ const (
 	RuleNoReturnToAbandonedHistory = "abandoned history"
 
 	// RuleConsentEndsWithOutage says that a forced failover is refused if the Lease shows that a primary has returned
-	// since a person accepted the loss.
+	// since a person accepted the loss, or if the Lease was recreated and so cannot show that.
 	RuleConsentEndsWithOutage = "consent"
 
 	// RuleLagReportsFromPeers says that the lag reports that the primary has left with its peers count like the one in

@@ -103,9 +103,12 @@ func (v *view) hasPrimaryReturned(request *ag.Request) bool {
 // new one does not show whether a primary had returned, or whether the request was refused for that.
 func (v *view) wasLeaseLostSince(request *ag.Request) bool {
 	hasSeenLease := request.ExpectedEpoch != nil && *request.ExpectedEpoch > 0
+	if !hasSeenLease || v.testOmits(ag.RuleConsentEndsWithOutage) {
+		return false
+	}
 
 	// A recreated Lease lists the unknown holder of the lost one as a grant without a run.
-	return hasSeenLease && slices.ContainsFunc(v.authority.UnfencedGrants, func(grant ag.Grant) bool {
+	return slices.ContainsFunc(v.authority.UnfencedGrants, func(grant ag.Grant) bool {
 		return grant.Run.IsEmpty() && grant.Epoch >= *request.ExpectedEpoch
 	})
 }
