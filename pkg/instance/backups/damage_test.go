@@ -237,15 +237,15 @@ func TestDamage_IsForgottenWhenAPersonDeletesItsNote(t *testing.T) {
 	})
 }
 
-// garblingStore damages the next download on its way, and the object rottenKey without changing its date.
+// garblingStore damages the next downloads on their way, and the object rottenKey without changing its date.
 type garblingStore struct {
 	store.Store
-	garblesDownload atomic.Bool
-	rottenKey       atomic.Value
+	downloadsToGarble atomic.Int32
+	rottenKey         atomic.Value
 }
 
 func (s *garblingStore) Download(ctx context.Context, key string, to io.Writer, p store.Progress) (int64, error) {
-	if !s.garblesDownload.Swap(false) {
+	if s.downloadsToGarble.Add(-1) < 0 {
 		return s.Store.Download(ctx, key, to, p)
 	}
 
@@ -270,7 +270,7 @@ func TestDamage_InTransitCondemnsNoFile(t *testing.T) {
 		front.Store = w.store
 		n := w.ready("orders")
 		w.writeFor(3*time.Minute, "orders")
-		front.garblesDownload.Store(true)
+		front.downloadsToGarble.Store(1)
 
 		if err := n.download(w.ofKind(chain.Log)[1]); err != nil {
 			t.Error(err)
@@ -279,6 +279,35 @@ func TestDamage_InTransitCondemnsNoFile(t *testing.T) {
 		w.writeFor(3*time.Minute, "orders")
 		w.noProblem()
 		w.wantData("orders", "F")
+	})
+}
+
+func TestDamage_ThatASecondaryCouldNotReportCondemnsNoBackupAfterItsPromotion(t *testing.T) {
+	front := &garblingStore{}
+	inWorld(t, setup{replicas: 2, front: front}, func(w *world) {
+		front.Store = w.store
+		w.policy.Differential = backup.Never
+		w.ready("orders")
+		w.writeFor(3*time.Minute, "orders")
+
+		w.store.SetFaults(storetest.Faults{ReadOnly: true})
+		front.downloadsToGarble.Store(100)
+
+		if err := w.nodes[1].download(w.ofKind(chain.Log)[1]); store.ReasonOf(err) != store.ReasonDamaged {
+			t.Fatal(err)
+		}
+
+		front.downloadsToGarble.Store(0)
+		time.Sleep(time.Minute)
+		w.failOver(w.nodes[1], 1, false)
+		w.store.SetFaults(storetest.Faults{})
+		time.Sleep(time.Hour)
+
+		w.noProblem()
+
+		if notes := w.keysWith("/damaged/"); len(notes) > 0 {
+			t.Errorf("these notes stay: %s", notes)
+		}
 	})
 }
 
