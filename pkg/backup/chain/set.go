@@ -1,6 +1,9 @@
 package chain
 
-import "time"
+import (
+	"slices"
+	"time"
+)
 
 // Kind is the kind of a backup.
 type Kind string
@@ -76,6 +79,9 @@ type Set struct {
 	// Encryptor and TDE are the thumbprints, in hex, of the certificates that a restore needs.
 	Encryptor string `json:"encryptor,omitempty"`
 	TDE       string `json:"tde,omitempty"`
+	// InterimTDE has the thumbprints of certificates that protected the database during a log backup's time, and were
+	// replaced before any backup named them.
+	InterimTDE []string `json:"interimTDE,omitempty"`
 	// PartlyTDE is true if TDE had not encrypted all pages when the backup began.
 	PartlyTDE bool `json:"partlyTDE,omitempty"`
 	// RawBytes is the size of the backup without compression, and DatabaseBytes that of the database's
@@ -146,12 +152,11 @@ func (s *Set) Bytes() int64 {
 // Certificates returns the thumbprints of the certificates that a restore of the set needs, without duplicates.
 func (s *Set) Certificates() []string {
 	var thumbprints []string
-	if s.TDE != "" {
-		thumbprints = append(thumbprints, s.TDE)
-	}
 
-	if s.Encryptor != "" && s.Encryptor != s.TDE {
-		thumbprints = append(thumbprints, s.Encryptor)
+	for _, thumbprint := range append([]string{s.TDE, s.Encryptor}, s.InterimTDE...) {
+		if thumbprint != "" && !slices.Contains(thumbprints, thumbprint) {
+			thumbprints = append(thumbprints, thumbprint)
+		}
 	}
 
 	return thumbprints

@@ -31,7 +31,7 @@ type certificateTracker struct {
 	// inspectJob reads the server's certificates into onServer.
 	inspectJob backgroundJob
 	onServer   serverCertificates
-	// inspectedThumbprints has the thumbprints that the last run of inspectJob asked for.
+	// inspectedThumbprints has the thumbprints that were needed or in use when inspectJob last began.
 	inspectedThumbprints []string
 	// droppedAt has, by thumbprint, when the server was first seen to lack a certificate that backups need.
 	droppedAt map[string]time.Time
@@ -63,6 +63,29 @@ func (db *database) tailThumbprints() []string {
 	}
 
 	return thumbprintsOf(db.tail.Full, db.tail.Differential, db.tail.Log)
+}
+
+// recordTDE notes that a certificate protects the database now, so that the next log backup names it even if it is
+// replaced until then. A restore to this moment needs it.
+func (db *database) recordTDE(thumbprint string) {
+	getsLogBackups := db.skipReason == "" && !db.Simple
+	if getsLogBackups && thumbprint != "" && !slices.Contains(db.unnamedTDE, thumbprint) {
+		db.unnamedTDE = append(db.unnamedTDE, thumbprint)
+	}
+
+	db.unnamedTDE = db.certificatesToName()
+}
+
+// certificatesToName returns the certificates that have protected the database, and that no stored backup of it names.
+func (db *database) certificatesToName() []string {
+	return without(db.unnamedTDE, db.neededCertificates()...)
+}
+
+// without returns a copy of the thumbprints that lacks the unwanted ones.
+func without(thumbprints []string, unwanted ...string) []string {
+	return slices.DeleteFunc(slices.Clone(thumbprints), func(thumbprint string) bool {
+		return slices.Contains(unwanted, thumbprint)
+	})
 }
 
 // filterToSave returns the certificates that this server should save to the archive now. It leaves out

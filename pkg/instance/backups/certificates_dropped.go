@@ -55,10 +55,15 @@ func (s *Scheduler) NeededCertificates() []string {
 }
 
 // inspectIfDue starts a check that the server still has the certificates that are needed to restore its
-// backups. It does so at intervals, and at once when the list of needed certificates has changed.
+// backups, and of which certificates protect its databases. It does so at intervals, and at once when the list of
+// certificates that are needed or in use has changed.
 func (c *certificateTracker) inspectIfDue() {
 	needed := c.inventory.neededCertificates()
-	if len(needed) == 0 {
+	backsUpTDE := slices.ContainsFunc(c.inventory.scheduledDatabases, func(db *rules.Database) bool {
+		return db.Encrypted
+	})
+
+	if len(needed) == 0 && !backsUpTDE {
 		// What a secondary knows from its time as the primary must not count after its next promotion.
 		c.onServer = serverCertificates{}
 		c.inspectedThumbprints = nil
@@ -66,9 +71,11 @@ func (c *certificateTracker) inspectIfDue() {
 		return
 	}
 
-	listHasChanged := !slices.Equal(needed, c.inspectedThumbprints)
+	watched := slices.Concat(needed, c.certificatesInUse())
+
+	listHasChanged := !slices.Equal(watched, c.inspectedThumbprints)
 	if c.isDue(&c.inspectJob) || (!c.inspectJob.isRunning && listHasChanged) {
-		c.inspectedThumbprints = needed
+		c.inspectedThumbprints = watched
 		c.startBackgroundJob(&c.inspectJob, inspectInterval, storeTimeout, c.prepareInspection(nil))
 	}
 }
@@ -183,6 +190,10 @@ func (c *certificateTracker) recordServerCertificates(reading serverCertificates
 	// The cached listing of the archive shows what can be restored, which depends on the dropped certificates.
 	if !maps.EqualFunc(droppedAt, c.droppedAt, time.Time.Equal) {
 		c.timeline.discardListing()
+	}
+
+	for _, db := range c.inventory.databases {
+		db.recordTDE(reading.tdeCertificateOf[db.Name])
 	}
 
 	c.onServer = reading

@@ -369,3 +369,53 @@ func TestCertificate_IsSavedWhenItEncryptsADatabaseBeforeAnyBackupNamesIt(t *tes
 		w.until("it is saved", 10*time.Second, func() bool { return len(w.saved()) == 2 })
 	})
 }
+
+// useCertificateBetweenLogBackups has a certificate protect orders for a minute in which no backup is taken, while the
+// store refuses certificates. It returns the thumbprint.
+func (w *encryptingWorld) useCertificateBetweenLogBackups() string {
+	w.change(func() { w.policy.LogIntervalSeconds = 900 })
+	w.encryptOrders(true, false)
+	w.refuseServerObjects()
+
+	n := w.primary()
+	n.sql("CREATE CERTIFICATE brief WITH SUBJECT = 'tde'", "CREATE CERTIFICATE lasting WITH SUBJECT = 'tde'")
+	n.sql("USE orders; CREATE DATABASE ENCRYPTION KEY WITH ALGORITHM = AES_256 ENCRYPTION BY SERVER CERTIFICATE brief")
+	w.writeFor(time.Minute, "orders")
+
+	needs := w.loops[n].keys.Status().Needed
+	ofOrders := slices.IndexFunc(needs, func(need ag.CertificateNeed) bool { return need.Database == "orders" })
+
+	n.sql("USE orders; ALTER DATABASE ENCRYPTION KEY ENCRYPTION BY SERVER CERTIFICATE lasting; USE master")
+
+	return strings.ToLower(needs[ofOrders].Thumbprint)
+}
+
+func TestCertificate_UsedOnlyBetweenLogBackupsIsReportedIfItCannotBeSaved(t *testing.T) {
+	inEncryptingWorld(t, 0, func(w *encryptingWorld) {
+		brief := w.useCertificateBetweenLogBackups()
+		w.ends(w.primary().task(ag.BackupTask{Log: true}), "")
+		w.problem(time.Minute, backup.SeverityFailing, "CertificateNotSaved", brief)
+	})
+}
+
+func TestDroppedCertificate_UsedOnlyBetweenLogBackupsShortensTheRestorableTime(t *testing.T) {
+	inEncryptingWorld(t, 0, func(w *encryptingWorld) {
+		brief := w.useCertificateBetweenLogBackups()
+		replacedAt := time.Now()
+
+		w.dropCertificate(brief)
+		synctest.Wait() // a save that has read the certificate must still be refused
+		w.store.SetFaults(storetest.Faults{})
+		w.writeFor(20*time.Minute, "orders")
+
+		for range 2 {
+			w.problem(5*time.Minute, backup.SeverityNote, rules.ReasonCertificateDropped, brief)
+
+			if s := w.primary().summary(); !s.From.After(replacedAt) || s.Until.Before(s.From) {
+				w.t.Errorf("restorable from %s to %s, want a time after %s", s.From, s.Until, replacedAt)
+			}
+
+			w.primary().start() // the next run must find it out from the archive
+		}
+	})
+}

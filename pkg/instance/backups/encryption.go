@@ -68,7 +68,7 @@ func (e *environment) newestCertificate() string {
 }
 
 // certificatesInUse returns the thumbprints of the newest certificate, and of those on the server that have encrypted a
-// database. One that did so only between two log backups is in no manifest, but a restore to that time needs it.
+// database. They are saved before a manifest names them, because a person can drop them until then.
 func (e *environment) certificatesInUse() []string {
 	keys := cmp.Or(e.deps.Keys(), &ag.Keys{})
 
@@ -173,6 +173,7 @@ func (w *backupWriter) readEncryption(ctx context.Context, conn mssql.Conn, job 
 
 		if len(keys) > 0 {
 			job.set.TDE = hex.EncodeToString(keys[0].Bytes(tsql.CertificateThumbprint))
+			job.set.InterimTDE = without(job.set.InterimTDE, job.set.TDE)
 			job.set.PartlyTDE = keys[0].Int(tsql.EncryptionState) != objectsync.Encrypted
 		} else if err != nil {
 			// How far TDE has come is unknown. completeManifest takes the thumbprint from the backup file.

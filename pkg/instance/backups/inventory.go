@@ -66,6 +66,9 @@ type database struct {
 	hungBackups int
 	// neededSizes has the sizes in the [spaceBudget] of the last data backup.
 	neededSizes map[string]int64
+	// unnamedTDE has the thumbprints of the certificates that were seen to protect the database, and that no backup has
+	// named yet.
+	unnamedTDE []string
 	archiveReading
 }
 

@@ -219,6 +219,10 @@ func (r *jobRunner) draftManifest(db *database, choice rules.Choice) chain.Set {
 		copyTermInto(&set, r.terms.current)
 	}
 
+	if choice.Kind == chain.Log {
+		set.InterimTDE = db.certificatesToName()
+	}
+
 	if r.deps.NewestServerSet != nil {
 		set.ServerSet = r.deps.NewestServerSet(r.policy.Archive)
 	}
@@ -260,6 +264,7 @@ func (r *jobRunner) recordJobResult(endedJob *job, spooled *spooledBackup, err e
 
 	if spooled != nil {
 		r.outbox.addBackup(spooled)
+		db.unnamedTDE = without(db.unnamedTDE, spooled.set.Certificates()...)
 	}
 
 	switch {

@@ -60,9 +60,8 @@ func Check(steps []chain.Step, target Target) (obstacles []backup.Obstacle) {
 				"restore on a server of a higher edition"))
 		}
 
-		// The server needs the certificate of the database's encryption (TDE), and that of the backup's own.
-		for _, thumbprint := range []string{set.TDE, set.Encryptor} {
-			if thumbprint != "" && !target.hasCertificate(thumbprint) {
+		for _, thumbprint := range set.Certificates() {
+			if !target.hasCertificate(thumbprint) {
 				obstacle := backup.NewObstacle(backup.ObstacleCertificate,
 					fmt.Sprintf("the backups are encrypted, and %s lacks the certificate with the thumbprint 0x%s",
 						target.Replica, thumbprint),
