@@ -113,6 +113,13 @@ func (u *CertificateUses) FullNeeds(guid, thumbprint string) bool {
 	})
 }
 
+// LastNeededAt returns when the newest backup that needs a certificate has finished.
+func (u *CertificateUses) LastNeededAt(thumbprint string) time.Time {
+	last := u.byThumbprint[thumbprint].lastSet
+
+	return last.finishTime()
+}
+
 // UnneededFrom returns the moment from which no restore needs a certificate: the finish of the first full backup that
 // replaces all backups which need it. It returns false if a restore to the latest moment still needs the certificate.
 // The thumbprint must be that of a certificate which some backup needs.
@@ -248,7 +255,7 @@ func (s *certificateSearch) addDataBackups(ctx context.Context, folder string) e
 }
 
 // addLogs records the certificates of a folder's log backups. It searches them in batches that overlap, so that a
-// change between two batches is found too.
+// change between two batches is found too. It reads each log that names an interim certificate.
 func (s *certificateSearch) addLogs(ctx context.Context, folder string) error {
 	var logs []listedSet
 
@@ -258,6 +265,13 @@ func (s *certificateSearch) addLogs(ctx context.Context, folder string) error {
 		}
 
 		logs = append(logs, log)
+
+		if log.hasFlag(flagInterim) {
+			if _, err := s.readAndAddSet(ctx, logs, len(logs)-1); err != nil {
+				return err
+			}
+		}
+
 		if len(logs) <= logsPerSearch {
 			continue
 		}

@@ -14,13 +14,15 @@ import (
 )
 
 // putEncrypted writes one backup of shop for each hour. Each is its kind and its certificate, such as "faa" or "l".
+// A certificate after a plus sign was used only in between.
 func (f fixture) putEncrypted(firstHour int, backups ...string) {
 	end := uint32(8)
 
 	for i, text := range backups {
 		s := set(fmt.Sprintf("%c%03d", text[0], i), "shop", "family", firstHour+i, end, end)
 		s.Start = s.End
-		s.Encryptor = text[1:]
+		certificates := strings.Split(text[1:], "+")
+		s.Encryptor, s.InterimTDE = certificates[0], certificates[1:]
 
 		if s.Kind == chain.Log {
 			end += 8
@@ -104,6 +106,7 @@ func TestListing_LeavesOutTheTimeOfALostCertificate(t *testing.T) {
 		"of the oldest chain":      {backups: "fxx lxx lxx faa laa", windows: "3-4"},
 		"of the newest chain":      {backups: "faa laa laa lxx lxx", windows: "0-2"},
 		"of one log in the middle": {backups: "faa laa laa lxx lbb lbb fbb lbb", windows: "0-2 6-7"},
+		"of a time between logs":   {backups: "faa laa laa laa+xx laa laa faa laa", windows: "0-2 6-7"},
 		"of all backups":           {backups: "fxx lxx", windows: ""},
 		"an older set may have it": {backups: "fxx lxx", counted: true, windows: "0-1"},
 	} {

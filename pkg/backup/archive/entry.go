@@ -41,6 +41,8 @@ const (
 	flagSimple   = "s"
 	// flagUnusual says that the name is not enough to place the set in a chain.
 	flagUnusual = "u"
+	// flagInterim says that a log backup needs a certificate which its neighbors may not name.
+	flagInterim = "i"
 )
 
 var kindsByLetter = map[string]chain.Kind{"F": chain.Full, "D": chain.Differential, "L": chain.Log}
@@ -113,6 +115,10 @@ func flagsOf(set *chain.Set) string {
 	recordsIdleTime := !set.Quiet.Until.IsZero()
 	if set.BulkLogged || crossesFork || lacksTermStart || recordsIdleTime {
 		flags += flagUnusual
+	}
+
+	if len(set.InterimTDE) > 0 {
+		flags += flagInterim
 	}
 
 	return flags

@@ -76,9 +76,9 @@ func (db *database) recordTDE(thumbprint string) {
 	db.unnamedTDE = db.certificatesToName()
 }
 
-// certificatesToName returns the certificates that have protected the database, and that no stored backup of it names.
+// certificatesToName returns the certificates that have protected the database, and that its newest backups lack.
 func (db *database) certificatesToName() []string {
-	return without(db.unnamedTDE, db.neededCertificates()...)
+	return without(db.unnamedTDE, db.tailThumbprints()...)
 }
 
 // without returns a copy of the thumbprints that lacks the unwanted ones.

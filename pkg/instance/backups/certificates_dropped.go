@@ -59,7 +59,7 @@ func (s *Scheduler) NeededCertificates() []string {
 // certificates that are needed or in use has changed.
 func (c *certificateTracker) inspectIfDue() {
 	needed := c.inventory.neededCertificates()
-	backsUpTDE := slices.ContainsFunc(c.inventory.scheduledDatabases, func(db *rules.Database) bool {
+	backsUpTDE := c.isManaged() && slices.ContainsFunc(c.inventory.scheduledDatabases, func(db *rules.Database) bool {
 		return db.Encrypted
 	})
 
@@ -293,8 +293,10 @@ func (c *certificateTracker) wouldFullBackupHelp(db *database, thumbprint string
 	wasDroppedSinceFull := full.Start.Before(c.droppedAt[thumbprint])
 	// After a copy-only full backup, a differential brings back the need for the certificates of an older base.
 	hasLaterDifferential := differential != nil && differential.Start.After(full.Start)
+	// A log backup can name a certificate that was replaced and dropped before the full backup.
+	wasNamedSinceFull := full.Start.Before(db.certificateUses.LastNeededAt(thumbprint))
 
-	return wasDroppedSinceFull || hasLaterDifferential
+	return wasDroppedSinceFull || hasLaterDifferential || wasNamedSinceFull
 }
 
 // droppedCertificateProblems returns a problem for each certificate that backups need and the server

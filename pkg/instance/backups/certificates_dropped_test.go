@@ -419,3 +419,39 @@ func TestDroppedCertificate_UsedOnlyBetweenLogBackupsShortensTheRestorableTime(t
 		}
 	})
 }
+
+func TestCertificate_ThatIsUsedAgainIsNamedAgain(t *testing.T) {
+	older := chain.Set{ID: "older", Kind: chain.Full, TDE: "aa"}
+	newest := chain.Set{ID: "newest", Kind: chain.Full, TDE: "bb"}
+
+	db := &database{}
+	db.tail = &archive.CheckedTail{Tail: &archive.Tail{Full: &newest}}
+	db.certificateUses.Add(older)
+	db.certificateUses.Add(newest)
+
+	db.recordTDE("bb")
+	db.recordTDE("aa")
+
+	if got := db.certificatesToName(); !slices.Equal(got, []string{"aa"}) {
+		t.Errorf("the next log backup names %q, want only aa", got)
+	}
+}
+
+func TestDroppedCertificate_NeedsOneFullBackupAfterALogThatNamesIt(t *testing.T) {
+	const thumbprint = "aa"
+
+	droppedAt := time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC)
+	certificates := newArchiver(t.Context(), &environment{}, backup.Policy{}).certificates
+	certificates.droppedAt = map[string]time.Time{thumbprint: droppedAt}
+
+	logEnd := droppedAt.Add(2 * time.Hour)
+	for fullAfterDrop, want := range map[time.Duration]bool{time.Hour: true, 3 * time.Hour: false} {
+		db := &database{}
+		db.tail = &archive.CheckedTail{Tail: &archive.Tail{Full: &chain.Set{Start: droppedAt.Add(fullAfterDrop)}}}
+		db.certificateUses.Add(chain.Set{Kind: chain.Log, End: logEnd, Finish: logEnd, InterimTDE: []string{"aa"}})
+
+		if got := certificates.wouldFullBackupHelp(db, thumbprint); got != want {
+			t.Errorf("with a full backup %s after the drop, another one helps: %t, want %t", fullAfterDrop, got, want)
+		}
+	}
+}

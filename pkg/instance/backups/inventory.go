@@ -67,7 +67,7 @@ type database struct {
 	// neededSizes has the sizes in the [spaceBudget] of the last data backup.
 	neededSizes map[string]int64
 	// unnamedTDE has the thumbprints of the certificates that were seen to protect the database, and that no backup has
-	// named yet.
+	// named since.
 	unnamedTDE []string
 	archiveReading
 }
