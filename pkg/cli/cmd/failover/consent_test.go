@@ -105,3 +105,18 @@ func TestARefusalNamesTheReplacementThatHasADatabaseOutsideTheGroup(t *testing.T
 		t.Error(got)
 	}
 }
+
+func TestADryRunSaysWhyTheOperatorHasNoVerdictOnAReplica(t *testing.T) {
+	t.Parallel()
+
+	const why = "the servers could not be checked"
+
+	group := verbtest.Sales()
+	unchecked := &group.Status.ReplicaStatuses[2]
+	*unchecked = v1alpha1.ReplicaStatus{Name: unchecked.Name, AvailabilityMode: unchecked.AvailabilityMode}
+	unchecked.Message = why
+
+	a := clitest.Start(t)
+	a.Add(t, group)
+	verbtest.Run(t, a, "failover", "sales", "--dry-run").Want(t, exit.OK, why)
+}

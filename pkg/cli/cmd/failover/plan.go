@@ -356,7 +356,7 @@ func (o *Options) whyCannotTakeOver(state forecast.State, replica *v1alpha1.Repl
 		return answer.Refusal // The status may be older than a fence.
 	}
 
-	return cmp.Or(replica.FailoverRefusal, "no status yet")
+	return cmp.Or(replica.FailoverRefusal, replica.Message, "no status yet")
 }
 
 // printGroupState prints the primary, the verdict on each replica and the operator's activity for a dry run.
