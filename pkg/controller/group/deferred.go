@@ -78,6 +78,11 @@ func (r *Reconciler) reportStatus(ctx context.Context, facts status.GroupFacts) 
 		return false, nil
 	}
 
+	// A pass is canceled when the controller stops or another one leads. Its failures say nothing about the group.
+	if errors.Is(ctx.Err(), context.Canceled) {
+		return false, nil
+	}
+
 	facts.Unreported = r.memory.stateOf(facts.Group.UID).deferredStatus.outage
 
 	wasCurrent, err = r.writeStatus(ctx, facts)

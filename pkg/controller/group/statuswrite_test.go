@@ -2,6 +2,7 @@ package group
 
 import (
 	"context"
+	"errors"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -41,4 +42,32 @@ func TestReportStatus_AWriteThatHangsHoldsUpOnePassBriefly(t *testing.T) {
 			t.Errorf("five passes have waited for %s, want %s", took, statusWait)
 		}
 	})
+}
+
+// A controller that was frozen finds its pass canceled, because another one has become the leader.
+func TestReportStatus_ACanceledPassWritesNothing_AndOneThatRanOutOfTimeDoes(t *testing.T) {
+	t.Parallel()
+
+	for ending, wantsWrite := range map[error]bool{context.Canceled: false, context.DeadlineExceeded: true} {
+		synctest.Test(t, func(t *testing.T) {
+			ctx, cancel := context.WithTimeout(t.Context(), time.Second)
+			defer cancel()
+
+			if errors.Is(ending, context.Canceled) {
+				cancel()
+			}
+
+			<-ctx.Done()
+
+			w := newDeferringWorld(t)
+			before := w.storedStatus(t).Phase
+
+			_, _ = w.reportStatus(ctx, w.factsAfter(0, ag.RoleResolving))
+			synctest.Wait()
+
+			if isWritten := w.storedStatus(t).Phase != before; isWritten != wantsWrite {
+				t.Errorf("after %q, the status is written: %t, want %t", ending, isWritten, wantsWrite)
+			}
+		})
+	}
 }
