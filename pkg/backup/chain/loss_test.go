@@ -2,6 +2,7 @@ package chain_test
 
 import (
 	"testing"
+	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/chain"
 )
@@ -68,6 +69,27 @@ func TestPlan_NamesTheAbandonedBranchWithoutAnyBackupOfTheForcedTerm(t *testing.
 		r, err := chain.Plan(chain.Archive{Sets: sets, Terms: c.terms}, "orders", minute(c.at), nil)
 		if err != nil || c.abandoned != (r.Loss != nil && r.Loss.Abandoned) {
 			t.Errorf("%s: loss %v, error %v", name, r.Loss, err)
+		}
+	}
+}
+
+// A backup that has survived proves only the commits from before its start, not those made while it ran.
+func TestPlan_ALossCanBeginWhileTheLastSharedBackupRan(t *testing.T) {
+	ranTwoMinutes := func(s *chain.Set) { s.End = s.Finish.Add(-2 * time.Minute) }
+
+	withoutOrigin := set("l4", 30, 4, 5, forced)
+	withoutOrigin.FirstFork = "b"
+	withoutOrigin.ForkPointLSN = chain.LSN{}
+
+	for name, later := range map[string][]chain.Set{
+		"the log of the fork is stored": {set("l4", 30, 1, 5, forced)},
+		"the log of the fork is lost":   {set("l2", 20, 1, 3), withoutOrigin},
+	} {
+		sets := append([]chain.Set{set("f1", 10, 1, 1, ranTwoMinutes)}, later...)
+
+		r, err := chain.Plan(chain.Archive{Sets: sets}, "orders", minute(15), nil)
+		if err != nil || r.Loss == nil || !r.Loss.From.Equal(minute(8)) {
+			t.Errorf("%s: loss %v, error %v, want a loss from %s", name, r.Loss, err, minute(8))
 		}
 	}
 }

@@ -264,7 +264,7 @@ func (h *history) lastSharedMoment(oldPrimarysSet *Set, forcedEpoch int64, start
 	shared := h.terms[partedIn].since
 	for _, set := range h.sets {
 		if isSameDatabase(set) && set.Epoch == partedIn && !isAboveStart(set.LastLSN) {
-			shared = laterOf(shared, set.RestorableUntil())
+			shared = laterOf(shared, set.End)
 		}
 	}
 
@@ -309,7 +309,7 @@ func (l *Loss) combinedWith(next Loss) *Loss {
 
 // lastSurvivingMoment returns the last moment whose commits are known to have reached the primary of an epoch, or zero.
 // That is the later of the last commit that this primary recorded at its start, and the end of the newest backup of an
-// earlier epoch in this history.
+// earlier epoch in this history. A backup's finish proves nothing, because it can lack commits made while it ran.
 func (l *line) lastSurvivingMoment(epoch int64, start termStart, database string) time.Time {
 	survived := start.lastCommit
 	for _, sets := range [][]*Set{l.dataBackups, l.logs} {
@@ -317,7 +317,7 @@ func (l *line) lastSurvivingMoment(epoch int64, start termStart, database string
 			// A set of another name counts only while nothing else is known, because it shows only that the line had
 			// begun. A restored copy that fails over before its first log backup seems to continue its source.
 			if set.Epoch < epoch && (set.Database == database || survived.IsZero()) {
-				survived = laterOf(survived, set.RestorableUntil())
+				survived = laterOf(survived, set.End)
 			}
 		}
 	}
