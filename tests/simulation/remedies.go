@@ -82,7 +82,7 @@ func (k *checker) chooseOnScreen(blocks []ag.Block, shown screen) ([]offer, erro
 
 	step := k.chooseAmong(blocks, offers)
 	for _, o := range offers {
-		if len(step) > 0 || o.verb != "explain" || !slices.ContainsFunc(blocks, o.isAbout) {
+		if len(step) > 0 || !o.namesRunbook() || !slices.ContainsFunc(blocks, o.isAbout) {
 			continue
 		}
 

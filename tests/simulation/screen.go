@@ -106,12 +106,26 @@ func (o offer) announcesLoss() bool { return o.step.Risk == advice.RiskDataLoss 
 var (
 	remainingCopy  = regexp.MustCompile(`No replica can be forced now, but (\S+) has a copy of (\w+)`)
 	runbookCommand = regexp.MustCompile(`(?:^ *|: )(kubectl .*)`)
+	runbookLink    = regexp.MustCompile(`docs/runbooks/\w+\.md#(\w+)`)
 	placeholder    = regexp.MustCompile(`\b(NAME|NEW|NODE|REPLICA|PRIMARY|SIZE|DB)\b`)
 )
 
-// readRunbook runs an offer of explain, and returns the commands of the runbook. It fills in the placeholders whose
-// values the screen has given, and leaves out the commands that have others.
+// namesRunbook reports whether the offer is one of explain, or its step links to a runbook.
+func (o offer) namesRunbook() bool {
+	return o.verb == "explain" || runbookLink.MatchString(o.step.Action)
+}
+
+// readRunbook returns the commands of the runbook that an offer names. It fills in the placeholders whose values the
+// screen has given, and leaves out the commands that have others.
 func readRunbook(explain offer) ([]offer, error) {
+	// The linked page is generated from the same text that explain prints.
+	if link := runbookLink.FindStringSubmatch(explain.step.Action); link != nil {
+		var err error
+		if explain.command, err = parseCommand(advice.Explain(link[1])); err != nil {
+			return nil, fmt.Errorf("%s: %w", link[0], err)
+		}
+	}
+
 	runbook, err := explain.printRunbook()
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", explain.line, err)
