@@ -51,10 +51,14 @@ func ruleSlowCommits(v *view, d *draft) {
 		d.nextWatch.SlowCommits = v.observeSlowCommits(primary)
 	}
 
-	// A commit may have been canceled before this process began to watch. With no secondary to show unacknowledged log,
-	// only a log that grows rules that out.
+	// A commit may have been canceled before this process began to watch. Only a log that grows rules that out if no
+	// secondary can show unacknowledged log, or if a replica that does not respond may have superseded the primary.
 	foundAtWork := !v.watchSoFar.HasSeenPrimary && v.authority.Operation == nil
-	if foundAtWork && v.hasLostAllSynchronousSecondaries(primary) {
+	mayHaveUnseenRival := slices.ContainsFunc(v.snapshot.Replicas, func(replica ag.Replica) bool {
+		return !isReachable(&replica)
+	})
+
+	if foundAtWork && (v.hasLostAllSynchronousSecondaries(primary) || mayHaveUnseenRival) {
 		d.nextWatch.LogEndsAtSlowCommit = logEndsText(primary)
 	}
 

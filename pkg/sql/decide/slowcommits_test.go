@@ -165,6 +165,42 @@ func TestALockWaitOnASupersededPrimaryEndsWritesOK(t *testing.T) {
 	}
 }
 
+// A person may have promoted the silent replica before this controller began to lead. The other secondary has
+// acknowledged all of the log, so nothing else shows the commit that keeps the lock.
+func TestALockWaitBesideASilentReplicaEndsWritesOKUntilTheLogGrows(t *testing.T) {
+	t.Parallel()
+
+	in := settledInput(t)
+	in.Watch = ag.Watch{}
+
+	silent := in.Snapshot.Find("mssql-1")
+	silent.Local = ag.Local{Reach: ag.ReachTimeout}
+	silent.SeenByPrimary = &ag.Remote{}
+
+	primary := in.Snapshot.Find("mssql-0")
+	primary.Local.LockWait = 2 * second
+	follower := in.Snapshot.Find("mssql-2")
+
+	for pass, step := range []struct {
+		logEnd string
+		want   ag.WriteState
+	}{{"10", ag.WritesSlow}, {"10", ag.WritesSlow}, {"11", ag.WritesSlow}, {"12", ag.WritesOK}} {
+		primary.Local.Databases[0].HardenedLSN = step.logEnd
+		follower.Local.Databases[0].HardenedLSN = step.logEnd
+		follower.SeenByPrimary.Databases[0].HardenedLSN = step.logEnd
+
+		d := Decide(in)
+		got := Pass{Policy: in.Policy, Snapshot: in.Snapshot, Authority: in.Authority, Decision: d}.Writes()
+
+		if got.State != step.want {
+			t.Errorf("pass %d: got %s (%s), want %s", pass, got.State, got.Why, step.want)
+		}
+
+		in.Watch = d.Watch
+		in.Clock = ag.Clock{Began: in.Clock.Ended + 2*second, Ended: in.Clock.Ended + 2*second}
+	}
+}
+
 func TestWritesNeedSecondariesWhileThePrimaryIsAsynchronousOnlyInTheSpec(t *testing.T) {
 	t.Parallel()
 
