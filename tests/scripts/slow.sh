@@ -9,6 +9,10 @@ cd "$(dirname "$0")/../.."
 
 export KUBECTL_MSSQL_LEVEL=slow
 
+# The tests collect garbage seldom, and the race detector multiplies their memory by four. Without this limit, three
+# programs side by side can fill 24 GB.
+export GOMEMLIMIT=${GOMEMLIMIT:-1GiB}
+
 # The simulation runs one goroutine at a time. The others mostly parse YAML, which takes many times as long with the
 # race detector, so only the long run uses it for them.
 without_race='tests/simulation|pkg/manifests|cmd/generate(/.*)?'
