@@ -44,6 +44,11 @@ func simulatedServer() int {
 	signals := make(chan os.Signal, 1)
 	signal.Notify(signals, syscall.SIGTERM)
 
+	if err := recordStart(); err != nil {
+		fmt.Println(err)
+		return 1
+	}
+
 	conf, err := os.ReadFile("mssql.conf")
 	if err != nil {
 		fmt.Println(err)

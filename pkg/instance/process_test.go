@@ -70,10 +70,8 @@ func TestMain(m *testing.M) {
 	os.Exit(m.Run())
 }
 
-// fakeServer writes what it was started with, then does what mode says.
-func fakeServer(mode string) int {
-	signals := make(chan os.Signal, 8)
-	signal.Notify(signals, syscall.SIGTERM, syscall.SIGHUP, syscall.SIGUSR1)
+// recordStart writes what this server was started with. Without that record, killAll cannot end the server.
+func recordStart() error {
 	// Go lifts its own limit; a child gets the one that this process was given.
 	files, _ := exec.Command("/bin/sh", "-c", "ulimit -S -n").Output()
 	core, _ := exec.Command("/bin/sh", "-c", "ulimit -S -c").Output()
@@ -86,15 +84,23 @@ func fakeServer(mode string) int {
 	}
 
 	b, err := json.Marshal(started)
-	if err == nil {
-		err = os.WriteFile("started.new", b, 0o600)
-	}
-
-	if err == nil {
-		err = os.Rename("started.new", "started.json")
-	}
-
 	if err != nil {
+		return err
+	}
+
+	if err := os.WriteFile("started.new", b, 0o600); err != nil {
+		return err
+	}
+
+	return os.Rename("started.new", "started.json")
+}
+
+// fakeServer writes what it was started with, then does what mode says.
+func fakeServer(mode string) int {
+	signals := make(chan os.Signal, 8)
+	signal.Notify(signals, syscall.SIGTERM, syscall.SIGHUP, syscall.SIGUSR1)
+
+	if err := recordStart(); err != nil {
 		fmt.Println(err)
 		return 1
 	}
