@@ -620,9 +620,9 @@ func failoverEntries() []Entry {
 			Code:  "MSSQL2022",
 			Name:  "CommitsSlow",
 			Title: "Commits waiting for secondaries",
-			Summary: "A commit has waited for a secondary for more than a second, so the operator cannot tell " +
-				"whether writes work. SQL Server waits up to ten seconds for a secondary that does not respond, " +
-				"before it continues without it.",
+			Summary: "A commit has waited for a secondary for more than a second, or sessions wait for locks that " +
+				"such a commit may hold. So the operator cannot tell whether writes work. SQL Server waits up to " +
+				"ten seconds for a secondary that does not respond, before it continues without it.",
 			Steps: []Step{
 				byHand("If this lasts or recurs, check the disks of all replicas, and the network between the pods "+
 					"on port 5022 (spec.endpointPort)", outsideKubernetes),
@@ -633,7 +633,7 @@ func failoverEntries() []Entry {
 				Impact:   WritesMayFail,
 				EndedBy:  v1alpha1.WaitsForRepair,
 				Role:     Summary,
-				AsEffect: "Commits are slow, because they wait for a secondary.",
+				AsEffect: "Commits may be waiting for a secondary.",
 			},
 		},
 		{

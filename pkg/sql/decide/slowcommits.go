@@ -55,7 +55,7 @@ func ruleSlowCommits(v *view, d *draft) {
 	// secondary can show unacknowledged log, or if a replica that does not respond may have superseded the primary.
 	foundAtWork := !v.watchSoFar.HasSeenPrimary && v.authority.Operation == nil
 	mayHaveUnseenRival := slices.ContainsFunc(v.snapshot.Replicas, func(replica ag.Replica) bool {
-		return !isReachable(&replica)
+		return !isReachable(&replica) && replica.Mode != ag.ModeConfigurationOnly
 	})
 
 	if foundAtWork && (v.hasLostAllSynchronousSecondaries(primary) || mayHaveUnseenRival) {

@@ -1,6 +1,7 @@
 package decide
 
 import (
+	"strings"
 	"testing"
 	"time"
 
@@ -198,6 +199,51 @@ func TestALockWaitBesideASilentReplicaEndsWritesOKUntilTheLogGrows(t *testing.T)
 
 		in.Watch = d.Watch
 		in.Clock = ag.Clock{Began: in.Clock.Ended + 2*second, Ended: in.Clock.Ended + 2*second}
+	}
+}
+
+// Nobody can promote a witness, so its silence hides no later promotion.
+func TestALockWaitBesideASilentWitnessKeepsWritesOK(t *testing.T) {
+	t.Parallel()
+
+	in := settledInput(t)
+	in.Watch = ag.Watch{}
+
+	witness := in.Snapshot.Find("mssql-1")
+	witness.Mode = ag.ModeConfigurationOnly
+	witness.Local = ag.Local{Reach: ag.ReachTimeout}
+	witness.SeenByPrimary = &ag.Remote{}
+	in.Snapshot.Find("mssql-0").Local.LockWait = 2 * second
+
+	got := Pass{Policy: in.Policy, Snapshot: in.Snapshot, Authority: in.Authority, Decision: Decide(in)}.Writes()
+	if got.State != ag.WritesOK {
+		t.Errorf("got %s (%s), want %s", got.State, got.Why, ag.WritesOK)
+	}
+}
+
+// An application's own transaction can hold the lock, so lock waits alone prove no waiting commit.
+func TestOnlyACommitThatWasSeenWaitingIsStatedAsAFact(t *testing.T) {
+	t.Parallel()
+
+	for commitWait, want := range map[time.Duration]string{
+		0:          "sessions on primary mssql-0 have waited for locks",
+		2 * second: "commits on primary mssql-0 are waiting for secondaries",
+	} {
+		in := settledInput(t)
+		in.Watch = ag.Watch{}
+
+		silent := in.Snapshot.Find("mssql-1")
+		silent.Local = ag.Local{Reach: ag.ReachTimeout}
+		silent.SeenByPrimary = &ag.Remote{}
+
+		primary := in.Snapshot.Find("mssql-0")
+		primary.Local.LockWait = 2 * second
+		primary.Local.CommitWait = commitWait
+
+		got := Pass{Policy: in.Policy, Snapshot: in.Snapshot, Authority: in.Authority, Decision: Decide(in)}.Writes()
+		if got.State != ag.WritesSlow || !strings.HasPrefix(got.Why, want) {
+			t.Errorf("a commit wait of %s: got %s (%s), want %q", commitWait, got.State, got.Why, want)
+		}
 	}
 }
 

@@ -126,7 +126,7 @@ func (p Pass) writesOfPrimary(primary *ag.Replica) ag.Writes {
 	if p.commitsAreSlow(primary) {
 		return ag.Writes{
 			State: ag.WritesSlow,
-			Why:   "commits on primary " + name + " are waiting for secondaries. " + p.adviseOnWaitingCommits(primary),
+			Why:   p.describeSlowCommits(primary) + ". " + p.adviseOnWaitingCommits(primary),
 			Since: p.Now.Add(-waited),
 		}
 	}
@@ -302,6 +302,17 @@ func (p Pass) commitsAreSlow(primary *ag.Replica) bool {
 	waitsInVain := anySessionWaits && slices.ContainsFunc(p.Snapshot.Replicas, isGoneUnnoticed)
 
 	return commitWaits || configurationWaits || canceledCommitMayWait || waitsInVain
+}
+
+// describeSlowCommits says whether a commit was seen waiting, or is only suspected because of lock waits.
+func (p Pass) describeSlowCommits(primary *ag.Replica) string {
+	commitWait := max(primary.Local.CommitWait, primary.Local.CommitPendingFor, p.Decision.Watch.SlowCommits.LongestWait)
+	if commitWait > 0 {
+		return "commits on primary " + primary.Name + " are waiting for secondaries"
+	}
+
+	return "sessions on primary " + primary.Name + " have waited for locks. An ordinary transaction may hold them, " +
+		"or a canceled commit that is waiting for secondaries"
 }
 
 // isGoneUnnoticed reports whether the primary still counts on a secondary that has stopped, has lost its role, or has
