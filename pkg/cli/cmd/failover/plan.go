@@ -61,6 +61,11 @@ func (o *Options) buildPlan(ctx context.Context) *change.Plan {
 		}
 	}
 
+	if safe := o.safeAlternatives(); len(safe) > 0 {
+		plan.Add("instead", "%s can take over without data loss: %s",
+			strings.Join(safe, " or "), o.Command("failover", o.Name))
+	}
+
 	if objection := o.forecastAnswer().Objection; objection != "" {
 		plan.Add("risk", "%s is forced only if the operator finds it fit; its last check says: %s",
 			o.To, o.DescribeRefusal(objection))
@@ -83,6 +88,28 @@ func (o *Options) buildPlan(ctx context.Context) *change.Plan {
 	o.addOutcome(plan)
 
 	return plan
+}
+
+// safeAlternatives returns the replicas that can take over without data loss, if the target of a forced failover cannot.
+// A status that may be out of date vouches for none.
+func (o *Options) safeAlternatives() []string {
+	keepsPrimary := o.To == o.Group.Status.PrimaryReplica
+	if !o.isForced() || keepsPrimary || o.LacksOperator || o.isOutdated {
+		return nil
+	}
+
+	var safe []string
+	for _, candidate := range o.listCandidates() {
+		if candidate.Ready {
+			safe = append(safe, candidate.Name)
+		}
+	}
+
+	if slices.Contains(safe, o.To) {
+		return nil
+	}
+
+	return safe
 }
 
 // addOutcome adds to the plan whether the new primary can commit, and who can take over from it.

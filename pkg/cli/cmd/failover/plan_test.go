@@ -81,6 +81,27 @@ func TestPlan_OfAForcedFailoverDoesNotRecommendItself(t *testing.T) {
 	}
 }
 
+func TestPlan_OfAForcedFailoverNamesAReplicaThatLosesNothing(t *testing.T) {
+	t.Parallel()
+
+	for target, wantsAlternative := range map[string]bool{"a-1": true, "a-2": false} {
+		o := &Options{To: target, maxLossSeconds: unlimitedLoss}
+		o.Factory = programFactory{}
+		o.Name = "a"
+		o.Group = &v1alpha1.SQLServerAvailabilityGroup{}
+		o.Group.Status.ReplicaStatuses = []v1alpha1.ReplicaStatus{
+			{Name: "a-1", FailoverRefusal: "it is not synchronized"},
+			{Name: "a-2", FailoverReady: true},
+			{Name: "a-3", FailoverReady: true},
+		}
+
+		text := fmt.Sprint(o.buildPlan(t.Context()).Lines)
+		if strings.Contains(text, "a-2 or a-3 can take over without data loss") != wantsAlternative {
+			t.Errorf("to %s, the plan is %s", target, text)
+		}
+	}
+}
+
 // programFactory knows only how the plugin was called.
 type programFactory struct{ factory.Factory }
 
