@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/terminal/exit"
 )
@@ -33,7 +34,23 @@ func Between(minCount, maxCount int, description string) cobra.PositionalArgs {
 			return nil
 		}
 
-		return exit.Errorf(exit.Usage, fmt.Sprintf("see %s --help", cmd.CommandPath()), "expected %s (%s), got %d",
-			expected, description, len(args))
+		hint := fmt.Sprintf("see %s --help", cmd.CommandPath())
+		if flag := flagWithoutItsValue(cmd); flag != "" && len(args) > maxCount {
+			hint = fmt.Sprintf("if a value was meant for --%[1]s, write --%[1]s=VALUE; %s", flag, hint)
+		}
+
+		return exit.Errorf(exit.Usage, hint, "expected %s (%s), got %d", expected, description, len(args))
 	}
+}
+
+// flagWithoutItsValue returns the name of a flag that was given without its optional value, or "". Such a flag takes a
+// value only after "=", so a word after a space becomes an argument.
+func flagWithoutItsValue(cmd *cobra.Command) (name string) {
+	cmd.Flags().Visit(func(flag *pflag.Flag) {
+		if flag.NoOptDefVal != "" && flag.Value.Type() != "bool" && flag.Value.String() == flag.NoOptDefVal {
+			name = flag.Name
+		}
+	})
+
+	return name
 }
