@@ -358,7 +358,8 @@ func (c *certificateTracker) describeRestoreLimit(thumbprint string) string {
 
 	roundedUp := limit.Add(time.Second - time.Nanosecond).Truncate(time.Second)
 
-	return ": until it is put back, this server cannot restore to a time before " + humanize.RFC3339(roundedUp)
+	return ": until it is put back, this server cannot restore to some or all times before " +
+		humanize.RFC3339(roundedUp)
 }
 
 // databasesThatNeed names the databases whose backups need a certificate, in two lists. newest has those whose newest

@@ -409,7 +409,8 @@ func TestDroppedCertificate_UsedOnlyBetweenLogBackupsShortensTheRestorableTime(t
 		w.writeFor(20*time.Minute, "orders")
 
 		for range 2 {
-			w.problem(5*time.Minute, backup.SeverityNote, rules.ReasonCertificateDropped, brief)
+			w.problem(5*time.Minute, backup.SeverityNote, rules.ReasonCertificateDropped, brief,
+				"some or all times before")
 
 			if s := w.primary().summary(); !s.From.After(replacedAt) || s.Until.Before(s.From) {
 				w.t.Errorf("restorable from %s to %s, want a time after %s", s.From, s.Until, replacedAt)

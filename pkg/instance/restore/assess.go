@@ -262,7 +262,7 @@ func (a *assessment) chooseSteps(ctx context.Context, source backup.Source) {
 	at := source.At
 	if at.After(a.Now) && source.Backup == "" {
 		a.addObstacle(backup.ObstacleTime, "check the time and its zone",
-			"%s is in the future: it is %s on %s",
+			"%s is in the future: it is about %s on %s",
 			humanize.Exact(at), humanize.Exact(a.Now.Truncate(time.Minute)), a.Replica)
 
 		return

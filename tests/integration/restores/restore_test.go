@@ -520,7 +520,7 @@ func TestRestore_ReportsAllObstaclesTogether(t *testing.T) {
 	w.Others = nil
 	wants(t, w.Restore(Task("order", time.Time{}, "a", ag.RestoreBeside)), ag.TaskRefused, "it has: orders")
 	wants(t, w.Restore(Task("orders", time.Now().Add(time.Hour), "b", ag.RestoreBeside)), ag.TaskRefused,
-		"in the future")
+		"in the future: it is about")
 	wants(t, w.Restore(Task("orders", time.Now().Add(-time.Hour), "c", ag.RestoreBeside)), ag.TaskRefused,
 		"the earliest restorable time is")
 	foreign := w.task(0, "d")
