@@ -306,8 +306,8 @@ func (p Pass) commitsAreSlow(primary *ag.Replica) bool {
 
 // describeSlowCommits says whether a commit was seen waiting, or is only suspected because of lock waits.
 func (p Pass) describeSlowCommits(primary *ag.Replica) string {
-	commitWait := max(primary.Local.CommitWait, primary.Local.CommitPendingFor, p.Decision.Watch.SlowCommits.LongestWait)
-	if commitWait > 0 {
+	waitsNow := primary.Local.CommitWait > 0 || primary.Local.CommitPendingFor > 0
+	if waitsNow || p.Decision.Watch.SlowCommits.LongestWait > 0 {
 		return "commits on primary " + primary.Name + " are waiting for secondaries"
 	}
 
