@@ -84,8 +84,17 @@ func TestPlan_OfAForcedFailoverDoesNotRecommendItself(t *testing.T) {
 func TestPlan_OfAForcedFailoverNamesAReplicaThatLosesNothing(t *testing.T) {
 	t.Parallel()
 
-	for target, wantsAlternative := range map[string]bool{"a-1": true, "a-2": false} {
-		o := &Options{To: target, maxLossSeconds: unlimitedLoss}
+	for name, c := range map[string]struct {
+		change           func(*Options)
+		wantsAlternative bool
+	}{
+		"the target would lose data": {change: func(*Options) {}, wantsAlternative: true},
+		"the target loses nothing":   {change: func(o *Options) { o.To = "a-2" }},
+		"the target is the primary":  {change: func(o *Options) { o.Group.Status.PrimaryReplica = "a-1" }},
+		"the status is out of date":  {change: func(o *Options) { o.isOutdated = true }},
+		"no operator runs":           {change: func(o *Options) { o.LacksOperator = true }},
+	} {
+		o := &Options{To: "a-1", maxLossSeconds: unlimitedLoss}
 		o.Factory = programFactory{}
 		o.Name = "a"
 		o.Group = &v1alpha1.SQLServerAvailabilityGroup{}
@@ -94,10 +103,11 @@ func TestPlan_OfAForcedFailoverNamesAReplicaThatLosesNothing(t *testing.T) {
 			{Name: "a-2", FailoverReady: true},
 			{Name: "a-3", FailoverReady: true},
 		}
+		c.change(o)
 
 		text := fmt.Sprint(o.buildPlan(t.Context()).Lines)
-		if strings.Contains(text, "a-2 or a-3 can take over without data loss") != wantsAlternative {
-			t.Errorf("to %s, the plan is %s", target, text)
+		if strings.Contains(text, "a-2 or a-3 can take over without data loss") != c.wantsAlternative {
+			t.Errorf("%s: the plan is %s", name, text)
 		}
 	}
 }
