@@ -109,29 +109,12 @@ func (m *member) useClusterDNS(t *testing.T) {
 	}
 }
 
-// routeService sends this machine's connections to the write Service through the primary's node. The replies would
-// bypass any other node, which has translated the address. The route ends with the cluster's bridge.
-func (m *member) routeService(t *testing.T) {
-	g := m.e.group(t, m.group)
-
-	service := &corev1.Service{}
-	pod := &corev1.Pod{}
-	for name, o := range map[string]client.Object{g.ListenerName(): service, g.Status.PrimaryReplica: pod} {
-		if err := m.e.client.Get(t.Context(), client.ObjectKey{Namespace: namespace, Name: name}, o); err != nil {
-			t.Fatal(err)
-		}
-	}
-
-	m.domain.run(t, "", "ip", "route", "replace", service.Spec.ClusterIP, "via", pod.Status.HostIP)
-}
-
 // logIn gets a new ticket of a user, and returns for each client the name under which it is in the
 // database, or its error.
 func (m *member) logIn(t *testing.T, user string) map[string]string {
 	t.Helper()
 	const query = "SELECT SUSER_SNAME() + N' in ' + DB_NAME()"
 	d := m.domain
-	m.routeService(t)
 	d.run(t, domainPassword+"\n", "kinit", user)
 	freeTDS, _ := d.try(t.Context(), query+"\ngo\n", "unshare", "--mount", "sh", "-c",
 		`mount --bind "$0" /etc/resolv.conf && exec tsql -o qh -D orders -H "$1" -p "$2"`,

@@ -32,7 +32,6 @@ func (n network) dnsServiceIP() string  { return fmt.Sprintf("10.%d.240.10", n.O
 func (n network) nodeIP(i int) string   { return fmt.Sprintf("10.%d.0.%d", n.Octet, 10+i) }
 func (n network) podCIDR(i int) string  { return fmt.Sprintf("10.%d.%d.0/24", n.Octet, i) }
 func (n network) nodeVeth(i int) string { return fmt.Sprintf("%s-n%d", n.Name, i) }
-func (n network) podsCIDR() string      { return fmt.Sprintf("10.%d.0.0/17", n.Octet) }
 func nodeName(i int) string             { return fmt.Sprintf("node%d", i) }
 func nodeIndex(name string) (int, error) {
 	var i int

@@ -281,7 +281,7 @@ func (s *session) writeNodeConfig(name string, index int) error {
 		return err
 	}
 
-	proxy, err := s.plan.kubeProxyConfig(name)
+	proxy, err := s.plan.kubeProxyConfig(name, index)
 	if err != nil {
 		return err
 	}

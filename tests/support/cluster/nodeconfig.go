@@ -91,13 +91,15 @@ func proxyMode() string {
 	return "nftables"
 }
 
-func (p plan) kubeProxyConfig(name string) (string, error) {
+// kubeProxyConfig counts only the node's own pods as local, so that kube-proxy masquerades what the machine sends to a
+// Service. A range with the pods of all nodes would have the machine's address too.
+func (p plan) kubeProxyConfig(name string, index int) (string, error) {
 	data, err := yaml.Marshal(map[string]any{
 		"apiVersion":       "kubeproxy.config.k8s.io/v1alpha1",
 		"kind":             "KubeProxyConfiguration",
 		"mode":             proxyMode(),
 		"hostnameOverride": name,
-		"clusterCIDR":      p.network.podsCIDR(),
+		"clusterCIDR":      p.network.podCIDR(index),
 		"detectLocalMode":  "ClusterCIDR",
 		"clientConnection": map[string]any{"kubeconfig": p.layout.userKubeconfig("kube-proxy")},
 		proxyMode():        map[string]any{"syncPeriod": "30s", "minSyncPeriod": "100ms"},

@@ -3,6 +3,7 @@ package cluster
 import (
 	"flag"
 	"fmt"
+	"net/netip"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -10,6 +11,7 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+	"sigs.k8s.io/yaml"
 )
 
 // testPlan is a plan whose rendering does not depend on the machine.
@@ -73,10 +75,39 @@ func TestPlan_RendersTheConfigurationOfANode(t *testing.T) {
 		return text
 	}
 	golden(t, "kubelet.yaml", render(p.kubeletConfig("node2", 2)))
-	golden(t, "kube-proxy.yaml", render(p.kubeProxyConfig("node2")))
+	golden(t, "kube-proxy.yaml", render(p.kubeProxyConfig("node2", 2)))
 	golden(t, "cni.json", render(p.cniConfig(2)))
 	golden(t, "containerd.toml", p.containerdConfig("node2", "overlayfs"))
 	golden(t, "Corefile", p.corefile())
+}
+
+// kube-proxy does not masquerade what comes from its clusterCIDR. If the machine's address were in it, the replies of
+// a Service would bypass the node that has translated the address.
+func TestKubeProxy_TakesItsNodesPodsForLocalButNotTheMachine(t *testing.T) {
+	t.Parallel()
+	p := testPlan()
+
+	for index := 1; index <= maxNodes; index++ {
+		text, err := p.kubeProxyConfig(nodeName(index), index)
+		if err != nil {
+			t.Fatal(err)
+		}
+
+		var config struct {
+			Local netip.Prefix `json:"clusterCIDR"`
+		}
+		if err := yaml.Unmarshal([]byte(text), &config); err != nil {
+			t.Fatal(err)
+		}
+
+		if config.Local.Contains(netip.MustParseAddr(p.network.gateway())) {
+			t.Errorf("node %d: %s has the machine's address", index, config.Local)
+		}
+
+		if !config.Local.Overlaps(netip.MustParsePrefix(p.network.podCIDR(index))) {
+			t.Errorf("node %d: %s lacks the node's pods", index, config.Local)
+		}
+	}
 }
 
 func TestPlan_RendersTheCommandsOfTheControlPlane(t *testing.T) {

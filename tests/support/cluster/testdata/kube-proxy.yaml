@@ -1,7 +1,7 @@
 apiVersion: kubeproxy.config.k8s.io/v1alpha1
 clientConnection:
   kubeconfig: /root-dir/etc/kube-proxy.kubeconfig
-clusterCIDR: 10.210.0.0/17
+clusterCIDR: 10.210.2.0/24
 conntrack:
   maxPerCore: 0
   min: 0
