@@ -259,7 +259,7 @@ func (s *session) startEtcd(ctx context.Context) error {
 const apiServer = "kube-apiserver"
 
 func (s *session) startAPIServer(ctx context.Context) error {
-	s.printProgress("starting the control plane")
+	s.printProgress("starting the control plane with the programs in %s", s.plan.programs.kubernetesDir)
 
 	if err := s.startControlPlaneComponent(apiServer, s.plan.apiserverArgs()); err != nil {
 		return err
