@@ -4,7 +4,7 @@ SHELL := /bin/bash
 .DEFAULT_GOAL := help
 
 BIN        := bin
-VERSION    ?= 0.8.0
+VERSION    ?= 0.9.0
 COMMIT     := $(shell git rev-parse --short HEAD 2>/dev/null)
 DATE       := $(shell git log -1 --format=%cI 2>/dev/null)
 PKG        := github.com/kubectl-mssql/kubectl-mssql

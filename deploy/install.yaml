@@ -11827,12 +11827,12 @@ apiVersion: v1
 data:
   requestAPI: "5"
   settings.yaml: |
-    image: ghcr.io/kubectl-mssql/kubectl-mssql:0.8.0
+    image: ghcr.io/kubectl-mssql/kubectl-mssql:0.9.0
     imagePullPolicy: IfNotPresent
     logLevel: info
     namespace: mssql-system
     replicas: 2
-  version: 0.8.0
+  version: 0.9.0
 kind: ConfigMap
 metadata:
   labels:
@@ -12348,7 +12348,7 @@ spec:
       - args:
         - controller
         - run
-        - --operator-image=ghcr.io/kubectl-mssql/kubectl-mssql:0.8.0
+        - --operator-image=ghcr.io/kubectl-mssql/kubectl-mssql:0.9.0
         - --log-level=info
         - --operator-image-pull-policy=IfNotPresent
         env:
@@ -12357,7 +12357,7 @@ spec:
             fieldRef:
               apiVersion: v1
               fieldPath: metadata.namespace
-        image: ghcr.io/kubectl-mssql/kubectl-mssql:0.8.0
+        image: ghcr.io/kubectl-mssql/kubectl-mssql:0.9.0
         imagePullPolicy: IfNotPresent
         livenessProbe:
           failureThreshold: 3

@@ -3,8 +3,8 @@ apiVersion: v2
 name: kubectl-mssql
 description: Operator for SQL Server availability groups and instances on Linux
 type: application
-version: 0.8.0
-appVersion: "0.8.0"
+version: 0.9.0
+appVersion: "0.9.0"
 kubeVersion: ">=1.30.0-0"
 home: https://github.com/kubectl-mssql/kubectl-mssql
 sources:

@@ -10,7 +10,7 @@ import (
 )
 
 // release is the version of this code. A build may add a suffix, such as -rc.1.
-const release = "0.8.0"
+const release = "0.9.0"
 
 // Set by -ldflags "-X …".
 var (
