@@ -47,10 +47,13 @@ type ReaderOptions struct {
 	// +kubebuilder:validation:Minimum=1
 	MaxLagSeconds *int32 `json:"maxLagSeconds,omitempty"`
 	// Only for readOnlyListener: where readers go when no secondary can serve them. Primary: to the primary. None:
-	// nowhere. Default None.
+	// nowhere. Default Primary.
 	// +optional
 	Fallback ReadFallback `json:"fallback,omitempty"`
 }
+
+// FallsBackToPrimary reports whether the primary serves readers while no secondary can.
+func (o ReaderOptions) FallsBackToPrimary() bool { return o.Fallback != ReadFallbackNone }
 
 // Settings that every Service for clients can have. What is not set here stays as Kubernetes or others set it.
 type ServiceOptions struct {

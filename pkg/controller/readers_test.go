@@ -129,7 +129,6 @@ func (g *readingGroup) readers(t *testing.T) string {
 func TestTheReadOnlyServiceLeavesOutWhoDoesNotFollowAndIsNeverEmpty(t *testing.T) {
 	t.Parallel()
 	g := startReading(t)
-	g.change(t, g.ns, "shop", `{"readOnlyListener":{"fallback":"Primary"}}`)
 	pass(t, g.r, g.ns, "shop", 1)
 
 	if got := g.readers(t); got != "shop-1 shop-2" {

@@ -9,7 +9,7 @@ import "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 func ReadersMeetPartner(group *v1alpha1.SQLServerAvailabilityGroup) bool {
 	withData, readable := countReplicas(group)
 	acceptAll := readable == withData && !SecondariesNeedIntent(group)
-	fallsBack := group.ReadOnlyListenerEnabled() && group.Spec.ReadOnlyListener.Fallback == v1alpha1.ReadFallbackPrimary
+	fallsBack := group.ReadOnlyListenerEnabled() && group.Spec.ReadOnlyListener.FallsBackToPrimary()
 
 	return fallsBack && withData == 2 && !acceptAll
 }

@@ -160,8 +160,8 @@ func TestBinding_ReadersDeclareTheirIntentUnlessThePrimaryWouldEndThem(t *testin
 		group := &v1alpha1.SQLServerAvailabilityGroup{}
 		group.Spec.Replicas = tc.replicas
 
-		if !tc.noFallback {
-			group.Spec.ReadOnlyListener.Fallback = v1alpha1.ReadFallbackPrimary
+		if tc.noFallback {
+			group.Spec.ReadOnlyListener.Fallback = v1alpha1.ReadFallbackNone
 		}
 
 		if tc.needsIntent {

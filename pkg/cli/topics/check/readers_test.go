@@ -17,7 +17,9 @@ func TestReaders_AFallbackThatDriversRefuseIsAWarning(t *testing.T) {
 		"it accepts all": {change: func(s *v1alpha1.SQLServerAvailabilityGroupSpec) {
 			s.SecondaryConnections = v1alpha1.SecondaryConnectionsAll
 		}},
-		"no fallback": {change: func(s *v1alpha1.SQLServerAvailabilityGroupSpec) { s.ReadOnlyListener.Fallback = "" }},
+		"no fallback": {change: func(s *v1alpha1.SQLServerAvailabilityGroupSpec) {
+			s.ReadOnlyListener.Fallback = v1alpha1.ReadFallbackNone
+		}},
 		"two secondaries": {change: func(s *v1alpha1.SQLServerAvailabilityGroupSpec) {
 			s.Replicas = append(s.Replicas, v1alpha1.AGReplicaSpec{})
 		}},
@@ -25,7 +27,6 @@ func TestReaders_AFallbackThatDriversRefuseIsAWarning(t *testing.T) {
 		group := &v1alpha1.SQLServerAvailabilityGroup{}
 		group.Spec.Replicas = []v1alpha1.AGReplicaSpec{{ReadableSecondary: true}, {ReadableSecondary: true}}
 		group.Spec.SecondaryConnections = v1alpha1.SecondaryConnectionsReadOnlyIntent
-		group.Spec.ReadOnlyListener.Fallback = v1alpha1.ReadFallbackPrimary
 		tc.change(&group.Spec)
 
 		s := &section{}

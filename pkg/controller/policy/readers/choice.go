@@ -17,9 +17,7 @@ type facts struct {
 	Replicas []replica
 	// FallsBackToPrimary is true if the primary serves reads when no secondary can.
 	FallsBackToPrimary bool
-	// HasLagLimit is true if the spec sets maxLagSeconds.
-	HasLagLimit bool
-	Now         time.Time
+	Now                time.Time
 }
 
 // replica is the state of one replica that matters for routing reads.
@@ -37,14 +35,13 @@ type replica struct {
 	LastUnfitAt time.Time
 }
 
-// copyState is the state of a secondary's databases, as the primary reports it.
+// copyState is the state of a secondary's databases.
 type copyState int
 
 const (
 	copiesUnknown copyState = iota // no primary has reported
 	copiesCurrent
-	copiesStale
-	copiesDamaged // the secondary itself reports a copy that cannot be opened
+	copiesStale // a copy does not follow the primary, or cannot be opened
 )
 
 // canServeReads reports whether the replica is a ready, readable secondary with current databases. Without a primary, a
@@ -54,7 +51,7 @@ func (r replica) canServeReads() bool {
 	return r.Ready && r.Readable && isCurrent
 }
 
-// chooseReaders returns the replicas that the read-only Service must route to, or nil. It tries four choices in order,
+// chooseReaders returns the replicas that the read-only Service must route to, or nil. It tries three choices in order,
 // and takes the first that has a replica.
 func chooseReaders(f facts) map[string]bool {
 	// A secondary that cannot serve reads is removed at once, and added again only after ReturnsAfter.
@@ -64,13 +61,8 @@ func chooseReaders(f facts) map[string]bool {
 	isFallbackPrimary := func(r replica) bool { return f.FallsBackToPrimary && r.Ready && r.Primary }
 	// If no other replica serves, a secondary need not wait for ReturnsAfter.
 	isRecovered := replica.canServeReads
-	// Without a limit on the lag, secondaries that are behind are the last resort, as in release 0.1.0.
-	isLastResort := func(r replica) bool {
-		hasOpenCopies := r.Readable && r.Copies != copiesDamaged
-		return !f.HasLagLimit && r.Ready && hasOpenCopies
-	}
 
-	for _, qualifies := range []func(replica) bool{isStable, isFallbackPrimary, isRecovered, isLastResort} {
+	for _, qualifies := range []func(replica) bool{isStable, isFallbackPrimary, isRecovered} {
 		chosen := map[string]bool{}
 		for _, r := range f.Replicas {
 			if qualifies(r) {

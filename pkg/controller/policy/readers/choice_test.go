@@ -37,119 +37,92 @@ func TestReadersAreLedToSecondariesThatFollow(t *testing.T) {
 		}
 	}
 	for name, c := range map[string]struct {
-		replicas          []replica
-		fallback, limited bool
-		want              string
+		replicas []replica
+		fallback bool
+		want     string
 	}{
 		"all follow": {
 			replicas: []replica{primary, secondary("a"), secondary("b")},
 			fallback: true,
-			limited:  false,
 			want:     "a b",
 		},
 		"a new one joins at once": {
 			replicas: []replica{primary, secondary("a"), secondary("b", outside)},
 			fallback: true,
-			limited:  false,
 			want:     "a b",
 		},
 		"one is stale": {
 			replicas: []replica{primary, secondary("a", stale), secondary("b")},
 			fallback: true,
-			limited:  false,
 			want:     "b",
 		},
 		"one is not ready": {
 			replicas: []replica{primary, secondary("a", notReady), secondary("b")},
 			fallback: false,
-			limited:  false,
 			want:     "b",
 		},
 		"one returns, 9 s": {
 			replicas: []replica{primary, secondary("a", unfit(9*time.Second)), secondary("b")},
 			fallback: false,
-			limited:  false,
 			want:     "b",
 		},
 		"one returns, 10 s": {
 			replicas: []replica{primary, secondary("a", unfit(10*time.Second)), secondary("b")},
 			fallback: false,
-			limited:  false,
 			want:     "a b",
 		},
 		"the primary serves while one returns": {
 			replicas: []replica{primary, secondary("a", unfit(time.Second))},
 			fallback: true,
-			limited:  false,
 			want:     "p",
 		},
 		"nobody serves while one returns": {
 			replicas: []replica{primary, secondary("a", unfit(time.Second))},
 			fallback: false,
-			limited:  false,
 			want:     "a",
 		},
 		"none is readable, fallback": {
 			replicas: []replica{primary, secondary("a", closed)},
 			fallback: true,
-			limited:  false,
 			want:     "p",
 		},
 		"none is readable, no fallback": {
 			replicas: []replica{primary, secondary("a", closed)},
 			fallback: false,
-			limited:  false,
 			want:     "",
 		},
 		"all stale, fallback": {
 			replicas: []replica{primary, secondary("a", stale)},
 			fallback: true,
-			limited:  false,
 			want:     "p",
 		},
-		"all stale, as in 0.1.0": {
+		"all stale, no fallback": {
 			replicas: []replica{primary, secondary("a", stale)},
 			fallback: false,
-			limited:  false,
-			want:     "a",
-		},
-		"all stale, with a limit": {
-			replicas: []replica{primary, secondary("a", stale)},
-			fallback: false,
-			limited:  true,
 			want:     "",
 		},
 		"no primary: who serves goes on": {
 			replicas: []replica{secondary("a", unknown), secondary("b", unknown, outside)},
 			fallback: true,
-			limited:  true,
 			want:     "a",
 		},
-		"no primary, upgraded meanwhile": {
+		"no primary: who does not serve may be stale": {
 			replicas: []replica{secondary("a", unknown, outside), secondary("b", unknown, outside)},
 			fallback: false,
-			limited:  false,
-			want:     "a b",
+			want:     "",
 		},
 		"a promoted secondary serves no more": {
 			replicas: []replica{{Name: "p", Ready: true, Primary: true, ServesReads: true}, secondary("a")},
 			fallback: true,
-			limited:  false,
 			want:     "a",
 		},
 		"the primary is not ready, copies are old": {
 			replicas: []replica{{Name: "p", Primary: true}, secondary("a", stale)},
 			fallback: true,
-			limited:  false,
-			want:     "a",
+			want:     "",
 		},
 	} {
-		got := chooseReaders(facts{
-			Replicas:           c.replicas,
-			FallsBackToPrimary: c.fallback,
-			HasLagLimit:        c.limited,
-			Now:                now,
-		})
+		got := chooseReaders(facts{Replicas: c.replicas, FallsBackToPrimary: c.fallback, Now: now})
 		if text := strings.Join(slices.Sorted(maps.Keys(got)), " "); text != c.want {
 			t.Errorf("%s: readers go to %q, want %q", name, text, c.want)
 		}

@@ -143,11 +143,7 @@ func gatherFacts(
 	previous history,
 	now time.Time,
 ) facts {
-	f := facts{
-		FallsBackToPrimary: spec.Fallback == v1alpha1.ReadFallbackPrimary,
-		HasLagLimit:        spec.MaxLagSeconds != nil,
-		Now:                now,
-	}
+	f := facts{FallsBackToPrimary: spec.FallsBackToPrimary(), Now: now}
 	for i := range snapshot.Replicas {
 		observed := &snapshot.Replicas[i]
 		pod := pods[observed.Name]
@@ -169,7 +165,7 @@ func gatherFacts(
 			ReturnsWhenReady: pod.Labels[v1alpha1.LabelServesReads] == Unready,
 		}
 		if hasDamagedCopy(observed) {
-			candidate.Copies = copiesDamaged
+			candidate.Copies = copiesStale
 		}
 
 		if !candidate.Primary && !candidate.canServeReads() && candidate.Copies != copiesUnknown {

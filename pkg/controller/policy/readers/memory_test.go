@@ -73,7 +73,6 @@ func TestNewReadersComeBeforeTheOldOnesGo(t *testing.T) {
 	g := newReadingGroup()
 	m := &Memory{}
 
-	g.group.Spec.ReadOnlyListener.Fallback = v1alpha1.ReadFallbackPrimary
 	begin := time.Date(2026, 4, 5, 6, 7, 8, 0, time.UTC)
 	for _, c := range []struct {
 		at      time.Duration
@@ -101,11 +100,11 @@ func TestASecondaryWithADamagedCopyGetsNoReaders(t *testing.T) {
 
 	for _, state := range []ag.DatabaseState{ag.DatabaseSuspect, ag.DatabaseRecoveryPending} {
 		g := newReadingGroup()
+		g.group.Spec.ReadOnlyListener.Fallback = v1alpha1.ReadFallbackNone
 		m := &Memory{}
 		now := time.Date(2026, 4, 5, 6, 7, 8, 0, time.UTC)
 		g.lead(m, now)
 
-		// The second one is not even the last resort.
 		for _, i := range []int{1, 2} {
 			secondary := &g.snap.Replicas[i]
 			secondary.Local.Role = ag.RoleSecondary
