@@ -14,14 +14,14 @@ const (
 // How changes of the spec reach the replicas.
 type RolloutSpec struct {
 	// Who moves the primary to a newer major version of SQL Server, which cannot be undone. Automatic: the operator.
-	// Manual: the operator upgrades the secondaries and waits for kubectl mssql failover. Default Automatic.
+	// Manual: the operator upgrades the secondaries and waits for kubectl mssql failover. Default Manual.
 	// +optional
 	MajorVersion MajorVersionRollout `json:"majorVersion,omitempty"`
 }
 
 // ManualMajorVersion reports whether only a person moves the primary to a newer major version.
 func (g *SQLServerAvailabilityGroup) ManualMajorVersion() bool {
-	return g.Spec.Rollout != nil && g.Spec.Rollout.MajorVersion == MajorVersionManual
+	return g.Spec.Rollout == nil || g.Spec.Rollout.MajorVersion != MajorVersionAutomatic
 }
 
 // AlwaysNeedsSecondary reports whether the spec forbids a primary to commit without its synchronous secondaries.

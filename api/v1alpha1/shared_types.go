@@ -77,8 +77,9 @@ type TLSSpec struct {
 // +kubebuilder:validation:XValidation:rule="!has(self.activeDirectory) || !has(self.mssqlConf) || self.mssqlConf.all(k, !k.matches('(?i)^network[.](kerberoskeytabfile|privilegedadaccount|disablesssd|enablekdcfromkrb5conf)$'))",message="with activeDirectory, mssqlConf must not set network.kerberoskeytabfile, privilegedadaccount, disablesssd or enablekdcfromkrb5conf: the operator sets them"
 // +kubebuilder:validation:XValidation:rule="!has(self.activeDirectory) || !has(self.additionalVolumeMounts) || self.additionalVolumeMounts.all(m, m.mountPath != '/etc/krb5.conf')",message="with activeDirectory, additionalVolumeMounts must not mount /etc/krb5.conf: the operator writes it"
 type ServerSpec struct {
-	// Container image of SQL Server, as Microsoft publishes it.
-	// +kubebuilder:default="mcr.microsoft.com/mssql/server:2025-latest"
+	// Container image of SQL Server, as Microsoft publishes it. The default is stored when the resource is created, so
+	// an upgrade of the operator does not change it.
+	// +kubebuilder:default="mcr.microsoft.com/mssql/server:2025-CU11-ubuntu-24.04"
 	// +kubebuilder:validation:MinLength=1
 	Image string `json:"image,omitempty"`
 	// When the node pulls the SQL Server image: Always, IfNotPresent or Never. A change applies to new pods.

@@ -35,7 +35,6 @@ func TestAStepToANewerMajorVersionNeedsTheTypedName(t *testing.T) {
 		i.Status.Version = "16.0.4165.4"
 		i.Status.Image = &v1alpha1.ImageStatus{Accepted: "new", Version: "17.0.1000.7", Previous: "old"}
 		a.Add(t, i, verbtest.Sales(func(g *v1alpha1.SQLServerAvailabilityGroup) {
-			g.Spec.Rollout = &v1alpha1.RolloutSpec{MajorVersion: v1alpha1.MajorVersionManual}
 			g.Status.Version = "16.0.4165.4"
 			g.Status.ReplicaStatuses[1].Version, g.Status.ReplicaStatuses[2].Version = g.Status.Version, "17.0.1000.7"
 		}))

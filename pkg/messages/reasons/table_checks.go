@@ -554,8 +554,8 @@ func checkEntries() []Entry {
 			Code:  "MSSQL5232",
 			Name:  "MovingTag",
 			Title: "Image tag that moves",
-			Summary: "spec.image has a tag such as 2025-latest, which Microsoft moves to each new build. That tag is " +
-				"also the default. A pod that starts on another node can therefore pull a newer build, which " +
+			Summary: "spec.image has a tag such as 2025-latest, which Microsoft moves to each new build. " +
+				"A pod that starts on another node can therefore pull a newer build, which " +
 				"upgrades the databases unplanned. Replicas can also end up with different builds.",
 			Look: []string{"kubectl mssql status NAME"},
 			Do: []string{

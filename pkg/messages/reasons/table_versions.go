@@ -82,8 +82,9 @@ func versionEntries() []Entry {
 			Code:  "MSSQL1073",
 			Name:  "MajorUpgrade",
 			Title: "Upgrade to a newer major version",
-			Summary: "The operator upgrades the secondaries to a newer major version, and then the primary. Once the " +
-				"primary is upgraded, you cannot go back, because the old version cannot open the databases.",
+			Summary: "spec.rollout.majorVersion is Automatic, so the operator upgrades the secondaries to a newer " +
+				"major version, and then the primary. Once the primary is upgraded, you cannot go back, because " +
+				"the old version cannot open the databases.",
 			Look: []string{"kubectl mssql status NAME -v"},
 			Do: []string{
 				"To have the operator wait for your confirmation before it upgrades the primary, set " +

@@ -28,6 +28,7 @@ func TestManifests_OfThePagesPassADryRun(t *testing.T) {
 	}
 
 	t.Run("and equal the commands that they replace", func(t *testing.T) { checkSameAs(t, cluster) })
+	t.Run("and the smallest equal what the plugin creates", func(t *testing.T) { checkOneDefault(t, cluster) })
 
 	tried := 0
 

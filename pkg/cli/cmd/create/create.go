@@ -198,7 +198,7 @@ func (o *options) createAndWait(ctx context.Context, kube client.Client, object 
 		return err
 	}
 
-	if err := createObject(ctx, kube, object, opts...); err != nil {
+	if err := kube.Create(ctx, object, opts...); err != nil {
 		return explainAPIError(err, o.factory.Program(), name)
 	}
 
@@ -232,28 +232,6 @@ func (o *options) createAndWait(ctx context.Context, kube client.Client, object 
 	o.printBackupHints()
 
 	return nil
-}
-
-// createObject creates the group or instance. If the cluster's CRD is older and rejects an optional field of a
-// group, it removes the field from the object and tries again.
-func createObject(ctx context.Context, kube client.Client, object client.Object, opts ...client.CreateOption) error {
-	err := kube.Create(ctx, object, opts...)
-
-	group, isGroup := object.(*v1alpha1.SQLServerAvailabilityGroup)
-	switch {
-	case isGroup && isWitnessEditionRejected(err, group): // release 0.5.0
-		group.Spec.Replicas[len(group.Spec.Replicas)-1].Edition = ""
-		return createObject(ctx, kube, group, opts...)
-	case isGroup && isUnknownField(err, "spec.readOnlyListener.fallback"): // release 0.1.0, which lacks both
-		group.Spec.ReadOnlyListener.Fallback = ""
-		group.Spec.Rollout = nil
-	case isGroup && isUnknownField(err, "spec.rollout"): // release 0.2.0
-		group.Spec.Rollout = nil
-	default:
-		return err
-	}
-
-	return kube.Create(ctx, object, opts...)
 }
 
 // isUnknownField reports whether the API server has rejected an object because its CRD lacks the field.

@@ -112,8 +112,8 @@ func (o groupOptions) ReplicaList() []replica {
 	return list
 }
 
-// ServerImage is the image that create writes without --image. Its tag is fixed: with a moving tag, the replicas of one
-// group could run different builds, and a recreated pod could upgrade its databases unasked.
+// ServerImage is the default of spec.image, which create writes out. Its tag is fixed: with a moving tag, the replicas
+// of one group could run different builds, and a recreated pod could upgrade its databases unasked.
 const ServerImage = "mcr.microsoft.com/mssql/server:2025-CU11-ubuntu-24.04"
 
 const serverTemplate = `{{define "server"}}  # You accept Microsoft's license terms for SQL Server.
@@ -253,8 +253,6 @@ spec:
     healthThreshold: system    # system, resource or query_processing
     timing:
       profile: {{.Profile}}    # Fast detects a failed node sooner, Tolerant allows longer interruptions
-  rollout:
-    majorVersion: Manual    # a newer major version waits for your switchover, which cannot be undone
   preStopFailover:
     enabled: true
     timeoutSeconds: 30
@@ -262,7 +260,6 @@ spec:
     serviceType: ClusterIP    # writes: {{.Name}}-rw
   readOnlyListener:
     serviceType: ClusterIP    # reads: {{.Name}}-ro
-    fallback: Primary         # readers go to the primary while no secondary can serve them
 `
 
 const instanceTemplate = `apiVersion: kubectl-mssql.io/v1alpha1

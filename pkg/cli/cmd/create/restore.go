@@ -175,7 +175,7 @@ func (o *options) createKeySecret(ctx context.Context, kube client.Client, serve
 	}
 
 	dryRunCopy, _ := server.DeepCopyObject().(client.Object)
-	if err := createObject(ctx, kube, dryRunCopy, client.FieldValidation("Strict"), client.DryRunAll); err != nil {
+	if err := kube.Create(ctx, dryRunCopy, client.FieldValidation("Strict"), client.DryRunAll); err != nil {
 		return explainAPIError(err, o.factory.Program(), o.settings.Name)
 	}
 

@@ -1,8 +1,6 @@
 package create
 
 import (
-	"fmt"
-
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
@@ -19,14 +17,6 @@ func (o groupOptions) witnessEdition() v1alpha1.WitnessEdition {
 	return ""
 }
 
-// isWitnessEditionRejected reports whether an older CRD has rejected the edition of the witness, the last replica.
-func isWitnessEditionRejected(err error, group *v1alpha1.SQLServerAvailabilityGroup) bool {
-	last := len(group.Spec.Replicas) - 1
-
-	return isUnknownField(err, fmt.Sprintf("spec.replicas[%d].edition", last)) &&
-		group.Spec.Replicas[last].Edition != ""
-}
-
 // warnOfPaidWitness says why the witness of a created group runs a paid edition, if it does.
 func (o *options) warnOfPaidWitness(object client.Object) {
 	group, isGroup := object.(*v1alpha1.SQLServerAvailabilityGroup)
@@ -39,11 +29,7 @@ func (o *options) warnOfPaidWitness(object client.Object) {
 		return
 	}
 
-	why := "Express needs the operator and the CRDs of 0.6.0"
-	if o.settings.Contained {
-		why = "it is not known whether Express can join a contained group"
-	}
-
-	o.printWarning("the witness %s runs %s and may need a license: %s; see %s",
-		witness, o.settings.Edition, why, o.factory.Program().CommandWithoutNamespace("explain", "PaidWitness"))
+	o.printWarning("the witness %s runs %s and may need a license: it is not known whether Express can join a "+
+		"contained group; see %s",
+		witness, o.settings.Edition, o.factory.Program().CommandWithoutNamespace("explain", "PaidWitness"))
 }

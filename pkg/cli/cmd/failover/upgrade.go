@@ -50,8 +50,8 @@ func (o *Options) addVersionEffects(plan *change.Plan) {
 	plan.AddUpgrade(group.Status.Version, cluster.StatusOf(group, target).Version, group.Status.Backup)
 
 	if group.ManualMajorVersion() {
-		// The upgrade is the user's decision, so it needs a typed confirmation. Without that setting the operator is
-		// about to take this step itself, and --yes is enough, as in the scripts of earlier releases.
+		// The upgrade is the user's decision, so it needs a typed confirmation. With Automatic the operator is
+		// about to take this step itself, and --yes is enough.
 		plan.Raise(change.Copy)
 	}
 

@@ -15,6 +15,9 @@ func TestUpgrade_WhichPodIsNext(t *testing.T) {
 	manual := func(u *Upgrade, _ *workload.RolloutFacts) {
 		u.Group.Spec.Rollout = &v1alpha1.RolloutSpec{MajorVersion: v1alpha1.MajorVersionManual}
 	}
+	automatic := func(u *Upgrade, _ *workload.RolloutFacts) {
+		u.Group.Spec.Rollout = &v1alpha1.RolloutSpec{MajorVersion: v1alpha1.MajorVersionAutomatic}
+	}
 	for name, c := range map[string]struct {
 		image       string
 		runs        []string // by ordinal; db-0 is the primary
@@ -35,7 +38,8 @@ func TestUpgrade_WhichPodIsNext(t *testing.T) {
 			next:   "db-1",
 			waits:  "",
 		},
-		"Automatic": {image: v2025, runs: []string{v2022, v2025, v2025}, change: nil, next: "db-0", waits: ""},
+		"Automatic": {image: v2025, runs: []string{v2022, v2025, v2025}, change: automatic, next: "db-0", waits: ""},
+		"by default": {image: v2025, runs: []string{v2022, v2025, v2025}, waits: "kubectl mssql failover db -n prod"},
 		"Manual": {
 			image:  v2025,
 			runs:   []string{v2022, v2025, v2025},
