@@ -37,7 +37,7 @@ const (
 	// ConditionDatabasesReady is true if every declared database is in the group on every replica.
 	ConditionDatabasesReady = "DatabasesReady"
 	// ConditionReady is true if a database exists and is where it belongs; an application can log in. On groups and
-	// instances it is the same as Available.
+	// instances it is the same as Available, except that a new group also waits for the databases of its spec.
 	ConditionReady = "Ready"
 	// ConditionDatabasesJoined is true if every database on the primary is in the group, with a copy on every replica.
 	ConditionDatabasesJoined = "DatabasesJoined"

@@ -51,6 +51,10 @@ type GroupDatabasesStatus struct {
 	// +listType=atomic
 	// +optional
 	Joining []string `json:"joining,omitempty"`
+	// Databases of the spec that must accept writes before a new group is Ready for the first time.
+	// +listType=atomic
+	// +optional
+	Awaited []string `json:"awaited,omitempty"`
 }
 
 // IsNew reports whether a database has not finished joining the group. The receiver may be nil: none is new then.

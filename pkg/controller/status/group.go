@@ -28,6 +28,7 @@ func fillGroupStatus(f GroupFacts, status *v1alpha1.SQLServerAvailabilityGroupSt
 	status.ReadyReplicas = readyReplicasText(f)
 	fillImage(f.Scope, &status.Image)
 	status.GroupDatabases = f.groupDatabases()
+	fillAwaitedDatabases(f, status.GroupDatabases)
 	fillOutages(f, status)
 
 	if f.Report != nil {
@@ -80,6 +81,7 @@ func fillConditionsAndPhase(f GroupFacts, status *v1alpha1.SQLServerAvailability
 	verdicts = withBlockedDrain(verdicts, status.Drain)
 	verdicts = withBackupConditions(verdicts, f.Backups)
 	verdicts = restore.overrideVerdicts(verdicts)
+	verdicts = withAwaitedDatabases(verdicts, status.GroupDatabases)
 	status.AddingReplicas = verdicts[v1alpha1.ConditionRollingChange].addsReplicas
 	setConditions(&status.Conditions, &status.Diagnosis, f.Group.Generation, f.Now, verdicts)
 
