@@ -53,9 +53,13 @@ func (s Server) RecoverySecret(private, public string) *corev1.Secret {
 	return secret
 }
 
-// CASecret holds the certificate authority.
+// CASecret holds the certificate authority. It has no owner reference, because clients keep trusting it.
 func (s Server) CASecret(cert, key []byte) *corev1.Secret {
-	return s.newSecret(v1alpha1.CASecretName(s.Name), s.Labels(), map[string][]byte{KeyTLSCert: cert, KeyTLSKey: key})
+	secret := s.newSecret(v1alpha1.CASecretName(s.Name), s.Labels(),
+		map[string][]byte{KeyTLSCert: cert, KeyTLSKey: key})
+	s.makeOutliveResource(&secret.ObjectMeta)
+
+	return secret
 }
 
 // ReplicaTLS holds the certificates and keys of one replica, all as PEM.

@@ -54,6 +54,7 @@ func (r *Runner) orderedPhases() []phase {
 		{name: "keytab", run: r.Secrets.EnsureKeytab, runsWhilePaused: true},
 		// A restarted server might present a certificate whose authority is not published to its clients yet.
 		{name: "certificates", run: r.Secrets.EnsureCertificates, failureBlocks: restarts},
+		{name: "kept authority", run: r.Secrets.KeepAuthority, runsWhilePaused: true, failureBlocks: nothing},
 		{name: "backups", run: r.Backups.Ensure, runsWhilePaused: true},
 		{name: "configuration", run: r.phaseConfiguration, failureBlocks: nothing},
 		{name: "new pods", run: r.phaseStoredObjects},

@@ -688,8 +688,7 @@ func environmentEntries() []Entry {
 					inOwnSystems).interrupting("clients are disconnected meanwhile"),
 			},
 			Do: []string{
-				"docs/tasks/upgrade-sql-server.md also shows how to keep the certificate authority when you delete " +
-					"the resource. Do not delete the PVCs.",
+				"Do not delete the PVCs. docs/tasks/upgrade-sql-server.md has the steps.",
 				"To change the edition, create a standby group with the new edition, and cut over to it. " +
 					"docs/tasks/disaster-recovery.md shows how.",
 			},

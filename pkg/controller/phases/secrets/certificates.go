@@ -8,10 +8,13 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/desired"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/desired/certs"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/infra/kube"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
 )
@@ -74,6 +77,36 @@ func (r *Reconciler) EnsureCertificates(ctx context.Context, sc *scope.Scope) er
 	}
 
 	return r.publishAuthority(ctx, sc, authority, trusted)
+}
+
+// KeepAuthority frees an authority that an earlier release has generated from its owner, so that it outlives the
+// resource. A hibernated server can be pruned too, so only a pause holds this back.
+func (r *Reconciler) KeepAuthority(ctx context.Context, sc *scope.Scope) error {
+	if sc.Server.Instance.IsRestoreTest() || (sc.Paused && !sc.Lifecycle.KeepsServersDown()) {
+		return nil
+	}
+
+	// The cache has every Secret that the operator has generated.
+	secret := &corev1.Secret{}
+
+	key := client.ObjectKey{Namespace: sc.Server.Namespace, Name: v1alpha1.CASecretName(sc.Server.Name)}
+	if err := r.Get(ctx, key, secret); client.IgnoreNotFound(err) != nil {
+		return fmt.Errorf("read Secret %s: %w", key.Name, err)
+	}
+
+	if !metav1.IsControlledBy(secret, sc.Resource) {
+		return nil
+	}
+
+	patch := client.MergeFrom(secret.DeepCopy())
+	secret.OwnerReferences = nil
+	desired.KeepFromPruning(&secret.ObjectMeta)
+
+	if err := r.Patch(ctx, secret, patch, client.FieldOwner(kube.FieldManager)); client.IgnoreNotFound(err) != nil {
+		return fmt.Errorf("remove the owner of Secret %s: %w", key.Name, err)
+	}
+
+	return nil
 }
 
 // ensureAuthority returns the resource's certificate authority, after creating or extending it if necessary. It returns
