@@ -11,6 +11,8 @@ const (
 	ReasonVolumeLost = "VolumeLost"
 	// ReasonVolumeDamaged means that a secondary has a database that is SUSPECT, or has damaged pages.
 	ReasonVolumeDamaged = "VolumeDamaged"
+	// ReasonVolumesRetained means that a new server waits, because a deleted namespace has left volumes with its data.
+	ReasonVolumesRetained = "VolumesRetained"
 	// EventVolumeReplaced names a PVC that the operator created or deleted to replace a lost volume.
 	EventVolumeReplaced = "VolumeReplaced"
 
@@ -21,6 +23,9 @@ const (
 	// volume. The instance starts on whatever the volume has now, and its backups go to a new archive. The operator
 	// then removes the annotation.
 	AnnotationStartEmpty = Group + "/start-empty"
+	// AnnotationAbandonVolumes has the UID of a new group or instance, and lets it start without the volumes that a
+	// deleted namespace has left.
+	AnnotationAbandonVolumes = Group + "/abandon-volumes"
 )
 
 // LostVolume is the text of the annotation AnnotationLost.

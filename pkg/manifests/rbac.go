@@ -152,6 +152,12 @@ func clusterRules() []rule {
 			verbs:     []string{"get", "patch"},
 		},
 		{
+			why:       "keep a new server from starting empty beside the volumes of a deleted namespace",
+			groups:    []string{""},
+			resources: []string{"persistentvolumes"},
+			verbs:     []string{"list"},
+		},
+		{
 			why:       "check whether a StorageClass allows expansion",
 			groups:    []string{"storage.k8s.io"},
 			resources: []string{"storageclasses"},
@@ -170,13 +176,13 @@ func clusterRules() []rule {
 			verbs:     []string{"list"},
 		},
 		{
-			why:       "check whether a watched namespace in which it has lost its Role is being deleted",
+			why:       "check whether a watched namespace was recreated, or has lost its Role by being deleted",
 			groups:    []string{""},
 			resources: []string{"namespaces"},
 			verbs:     []string{"get"},
 		},
 		{
-			why:       "remove its finalizers in such a namespace, so that the deletion ends",
+			why:       "remove its finalizers in a namespace that is being deleted, so that the deletion ends",
 			groups:    []string{v1alpha1.Group},
 			resources: []string{"sqlserverdatabases", "sqlserverlogins"},
 			verbs:     []string{"list", "patch"},

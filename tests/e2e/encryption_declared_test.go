@@ -100,6 +100,8 @@ func (s *sealing) restoreInto(t *testing.T, ns, name string, flags ...string) {
 }
 
 func (s *sealing) createStandby(t *testing.T) {
+	s.e.discardVolumes(t, otherSite)
+
 	var keys corev1.Secret
 	err := s.e.client.Get(t.Context(), client.ObjectKey{Namespace: namespace, Name: storeSecret}, &keys)
 	if err := cmp.Or(err, s.e.client.Create(t.Context(), &corev1.Namespace{
@@ -312,6 +314,7 @@ func (s *sealing) recoverAll(t *testing.T) {
 	eventually(t, "rid of the namespace", time.Second, 3*time.Minute, func() bool {
 		return apierrors.IsNotFound(e.client.Get(t.Context(), client.ObjectKey{Name: namespace}, &corev1.Namespace{}))
 	})
+	e.discardVolumes(t, namespace)
 	e.createNamespace(t)
 	e.setStoreKey(t, func(key string) string { return key })
 	defer e.kubectl(

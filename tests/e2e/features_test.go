@@ -91,6 +91,8 @@ func (c *combined) startStandby(t *testing.T) {
 		t.Fatal(err)
 	}
 
+	c.e.discardVolumes(t, otherSite)
+
 	for _, o := range []client.Object{
 		&corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: otherSite}},
 		&corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: otherSite, Name: storeSecret}, Data: keys.Data},

@@ -225,7 +225,7 @@ func (r *repository) syncAll(t *testing.T) {
 	}
 }
 
-// destroyNamespace deletes the namespace, and so its volumes and Secrets.
+// destroyNamespace deletes the namespace, and so its Secrets, and then its volumes.
 func (r *repository) destroyNamespace(t *testing.T) {
 	t.Helper()
 
@@ -233,6 +233,7 @@ func (r *repository) destroyNamespace(t *testing.T) {
 	eventually(t, "rid of the namespace", time.Second, 3*time.Minute, func() bool {
 		return apierrors.IsNotFound(r.e.client.Get(t.Context(), client.ObjectKey{Name: namespace}, &corev1.Namespace{}))
 	})
+	r.e.discardVolumes(t, namespace)
 }
 
 // restoredReason returns the reason of the server's condition Restored, or "" if it has none.

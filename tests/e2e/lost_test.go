@@ -279,3 +279,20 @@ func (e *env) pinVolume(t *testing.T, volume, node string) {
 	)).
 		must(t, 0)
 }
+
+// discardVolumes has the volumes of a deleted namespace deleted, so that no new server waits for them.
+func (e *env) discardVolumes(t *testing.T, deleted string) {
+	t.Helper()
+
+	var volumes corev1.PersistentVolumeList
+	if err := e.client.List(t.Context(), &volumes); err != nil {
+		t.Fatal(err)
+	}
+
+	for _, volume := range volumes.Items {
+		ref := volume.Spec.ClaimRef
+		if ref != nil && ref.Namespace == deleted && volume.Status.Phase != corev1.VolumeAvailable {
+			e.kubectl(t, "patch", "pv", volume.Name, "-p", `{"spec":{"persistentVolumeReclaimPolicy":"Delete"}}`)
+		}
+	}
+}

@@ -66,6 +66,8 @@ func (e *env) createStandbys(t *testing.T) {
 		t.Fatal(err)
 	}
 
+	e.discardVolumes(t, otherSite)
+
 	for _, o := range []client.Object{
 		&corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: otherSite}},
 		&corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: otherSite, Name: storeSecret}, Data: keys.Data},

@@ -45,6 +45,10 @@ func (c apiCase) isGroup() bool { return c.kind == config.KindAvailabilityGroup 
 
 // pathSteps returns the path. Each step is done only when the server is whole again too.
 func (s *apiSweep) pathSteps() []sweepStep {
+	if s.afterCreation != nil {
+		return append([]sweepStep{s.creationStep()}, s.afterCreation(s)...)
+	}
+
 	steps := []sweepStep{s.creationStep(), s.crashStep(), s.deletedPodStep()}
 	if s.isGroup() {
 		steps = append(steps, s.switchoverStep())

@@ -111,7 +111,7 @@ func (p *platform) runControllers() {
 	p.world.runAfter(platformInterval, p.runControllers)
 
 	for _, claim := range allObjects[*corev1.PersistentVolumeClaim](p.store) {
-		if claim.Spec.VolumeName == "" {
+		if claim.Status.Phase != corev1.ClaimBound {
 			p.bindClaim(claim.DeepCopy())
 		}
 	}
@@ -133,6 +133,7 @@ func (p *platform) bindClaim(claim *corev1.PersistentVolumeClaim) {
 	volume := &corev1.PersistentVolume{ObjectMeta: metav1.ObjectMeta{Name: "pv-" + claim.Name}}
 	volume.Spec.ClaimRef = &corev1.ObjectReference{Namespace: namespace, Name: claim.Name, UID: claim.UID}
 	volume.Spec.PersistentVolumeReclaimPolicy = corev1.PersistentVolumeReclaimDelete
+	volume.Spec.Capacity = claim.Spec.Resources.Requests
 	p.store.putObject(volume)
 
 	claim.Spec.VolumeName = volume.Name

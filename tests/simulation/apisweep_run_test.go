@@ -58,6 +58,8 @@ type apiCase struct {
 	// restartsOperator is true if a new operator starts during the refusal of a watch, before the crash. Each list of
 	// that kind fails too, and the run ends after the deleted pod.
 	restartsOperator bool
+	// afterCreation replaces the rest of the usual path. It may be nil.
+	afterCreation func(*apiSweep) []sweepStep
 	// usualTimes has the duration of each step without a refusal.
 	usualTimes map[string]time.Duration
 }

@@ -49,6 +49,7 @@ func (r *Runner) orderedPhases() []phase {
 	return []phase{
 		{name: "inputs", run: r.phaseInputs, runsWhilePaused: true},
 		{name: "wiped volume", run: r.LostVolumes.FindWipe, runsWhilePaused: true},
+		{name: "retained volumes", run: r.LostVolumes.FindRetained},
 		{name: "secrets", run: r.Secrets.EnsurePasswords},
 		{name: "machine key", run: r.Secrets.EnsureMachineKey},
 		{name: "keytab", run: r.Secrets.EnsureKeytab, runsWhilePaused: true},

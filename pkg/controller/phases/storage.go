@@ -9,9 +9,9 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	storagev1 "k8s.io/api/storage/v1"
+	"k8s.io/apimachinery/pkg/api/equality"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/resource"
-	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -128,6 +128,10 @@ func (r *Runner) createClaim(ctx context.Context, sc *scope.Scope, replica strin
 	}
 
 	want := sc.Server.Claim(replica, volume)
+	if free := sc.FreeVolumes[want.Name]; free != nil {
+		workload.BindTo(want, free)
+	}
+
 	if err := r.Create(ctx, want, client.FieldOwner(kube.FieldManager)); err != nil && !apierrors.IsAlreadyExists(err) {
 		if volume.Kind != v1alpha1.VolumeData { // The plan for a pod already waits for the data PVC.
 			sc.UnwrittenObjects[replica] = "PVC " + want.Name
@@ -392,10 +396,12 @@ func (r *Runner) applyReclaimPolicy(ctx context.Context, sc *scope.Scope, claim 
 		return nil // the volume does not belong to this PVC
 	}
 
-	if volume.Spec.PersistentVolumeReclaimPolicy != policy {
-		patch := client.RawPatch(types.MergePatchType,
-			fmt.Appendf(nil, `{"spec":{"persistentVolumeReclaimPolicy":%q}}`, policy))
-		if err := r.Patch(ctx, &volume, patch, client.FieldOwner(kube.FieldManager)); err != nil {
+	wanted := volume.DeepCopy()
+	wanted.Spec.PersistentVolumeReclaimPolicy = policy
+	workload.NoteClaim(wanted, claim)
+
+	if !equality.Semantic.DeepEqual(wanted, &volume) {
+		if err := r.Patch(ctx, wanted, client.MergeFrom(&volume), client.FieldOwner(kube.FieldManager)); err != nil {
 			return fmt.Errorf("set the reclaim policy of volume %s to %s: %w", name, policy, err)
 		}
 	}

@@ -61,10 +61,12 @@ func (s *Scope) IsWiped(replica string) bool {
 
 // MustNotCreateClaim reports whether a missing PVC must not be created, because an empty volume would take the place of
 // lost databases. That applies to the data and log volumes of a server that has run before, unless the replica is
-// listed in StartsEmpty.
+// listed in StartsEmpty, or a person has freed a volume for the PVC.
 func (s *Scope) MustNotCreateClaim(replica string, kind v1alpha1.VolumeKind) bool {
 	holdsDatabases := kind == v1alpha1.VolumeData || kind == v1alpha1.VolumeLog
-	return holdsDatabases && HasStarted(s.Server) && !slices.Contains(s.StartsEmpty, replica)
+	isAllowed := slices.Contains(s.StartsEmpty, replica) || s.FreeVolumes[kind.ClaimName(replica)] != nil
+
+	return holdsDatabases && HasStarted(s.Server) && !isAllowed
 }
 
 // withoutLostVolumes leaves out the replicas that have a lost volume, because deleting such a replica's pod would

@@ -75,6 +75,12 @@ type VolumeFindings struct {
 	Releasing []string
 	// StartsEmpty lists the replicas that may get empty volumes, because they are seeded from another replica.
 	StartsEmpty []string
+	// RetainedVolumes names the PersistentVolumes of deleted PVCs, without which the server does not start.
+	RetainedVolumes []string
+	// FreeVolumes holds the PersistentVolumes that are reserved for missing PVCs, by the name of the PVC.
+	FreeVolumes map[string]*corev1.PersistentVolume
+	// HasTakenBackVolumes is true if a new server has or gets a volume that an earlier PVC has used.
+	HasTakenBackVolumes bool
 
 	// Claims holds the existing data PVCs, by replica.
 	Claims map[string]*corev1.PersistentVolumeClaim

@@ -28,3 +28,20 @@ func TestOwnLogin_LetsTheOperatorInWhenTheGroupWasCreatedAgainWhileSAIsDisabled(
 		t.Error("sa was enabled")
 	}
 }
+
+// The namespace was deleted with its Secrets, and a new resource has taken the volume back.
+func TestOwnLogin_GivesBothLoginsThePasswordsOfNewSecrets(t *testing.T) {
+	t.Parallel()
+	s := firstStart()
+	m := newLoginBench(t, s)
+	mustCheck(t, m)
+	m = nextRun(t, s, m)
+	m.Config.UID = "uid-2"
+	write(t, m.Options.OperatorPasswordFile, "Op-2-password")
+	write(t, m.Options.SAPasswordFile, "Sa-2-password")
+	mustCheck(t, m)
+
+	if s.passwords[OperatorLogin] != "Op-2-password" || s.passwords[SALogin] != "Sa-2-password" {
+		t.Errorf("the server has the passwords %v", s.passwords)
+	}
+}

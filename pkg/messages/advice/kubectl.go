@@ -153,9 +153,10 @@ func RetainVolume(name string) string {
 	return "kubectl patch pv " + name + ` -p '{"spec":{"persistentVolumeReclaimPolicy":"Retain"}}'`
 }
 
-// FreeVolume lets the next PVC with the name of the deleted one bind a Released PersistentVolume.
-func FreeVolume(name string) string {
-	return "kubectl patch pv " + name + ` --type merge -p '{"spec":{"claimRef":{"uid":null,"resourceVersion":null}}}'`
+// FreeVolumes lets the next PVCs with the names of the deleted ones bind Released PersistentVolumes.
+func FreeVolumes(names ...string) string {
+	return "kubectl patch pv " + strings.Join(names, " ") +
+		` --type merge -p '{"spec":{"claimRef":{"uid":null,"resourceVersion":null}}}'`
 }
 
 // SecretFromLiteral creates a Secret from a value that the user fills in.

@@ -83,6 +83,22 @@ func lostVolumeEntries() []Entry {
 			},
 		},
 		{
+			Code:  "MSSQL3197",
+			Name:  "VolumesRetained",
+			Title: "The volumes of a deleted namespace still have data",
+			Summary: "The namespace was deleted and created again, and the PersistentVolumes of an earlier server " +
+				"with this name still exist. They have every commit, so the operator creates no empty volumes " +
+				"until you choose. The message names the volumes in its command.",
+			Steps: []Step{
+				do("To take the volumes back, have a cluster administrator run the command in the message. "+
+					"To see the volumes", kubectl("get", "pv")),
+				do("To start without that data, name the resource's metadata.uid. The old volumes are not deleted",
+					kubectl("annotate", atKind, atServer, "--overwrite", v1alpha1.AnnotationAbandonVolumes+"=UID")),
+			},
+			Look:    []string{"kubectl mssql status NAME"},
+			Meaning: Meaning{Impact: Impaired, EndedBy: v1alpha1.WaitsForUser, GitOps: StallsAtOnce},
+		},
+		{
 			Code:  "MSSQL3194",
 			Name:  "VolumeOfAnotherServer",
 			Title: "A volume belongs to another replica",

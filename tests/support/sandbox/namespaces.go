@@ -9,6 +9,7 @@ import (
 	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
@@ -141,9 +142,26 @@ func (s *Sandbox) deleteNamespace(ctx context.Context, name string) error {
 		)
 	}
 
+	s.discardVolumes(ctx, n)
 	s.progress.Done("deleted namespace %s", name)
 
 	return nil
+}
+
+// discardVolumes has the volumes deleted that were created for a deleted namespace, because the servers of the next run
+// would wait for them. warnOfVolumes names those that are left after an error.
+func (s *Sandbox) discardVolumes(ctx context.Context, deleted *corev1.Namespace) {
+	var volumes corev1.PersistentVolumeList
+	_ = s.Client.List(ctx, &volumes)
+
+	discard := client.RawPatch(types.MergePatchType, []byte(`{"spec":{"persistentVolumeReclaimPolicy":"Delete"}}`))
+
+	for _, volume := range volumes.Items {
+		isOfNamespace := volume.Spec.ClaimRef != nil && volume.Spec.ClaimRef.Namespace == deleted.Name
+		if isOfNamespace && !volume.CreationTimestamp.Before(&deleted.CreationTimestamp) {
+			_ = s.Client.Patch(ctx, &volume, discard)
+		}
+	}
 }
 
 // WaitGone waits for the end of a deletion.

@@ -236,6 +236,16 @@ func TestCheck_ExitCodes(t *testing.T) {
 			code: exit.Unexpected,
 			want: check.CodeOperatorRules,
 		},
+		"the operator may not list volumes": {
+			prepare: func(t *testing.T, a *clitest.API) {
+				installed(t, a)
+				a.Change("clusterroles", "", manifests.Name+"-cluster", func(u *unstructured.Unstructured) {
+					u.Object["rules"] = []any{}
+				})
+			},
+			code: exit.Unexpected,
+			want: "the guard is off",
+		},
 		"nobody leads": {
 			prepare: func(t *testing.T, a *clitest.API) {
 				installed(t, a)

@@ -145,12 +145,20 @@ func (o *options) waitUntilUp(ctx context.Context, kube client.Client, object cl
 	}
 }
 
-// checkSpecAccepted returns an error if the new server cannot start because the operator finds its spec invalid.
+// checkSpecAccepted returns an error if the new server cannot start because the operator finds its spec invalid, or has
+// found its earlier volumes.
 func (o *options) checkSpecAccepted(object client.Object, phase v1alpha1.Phase, conditions []metav1.Condition) error {
 	configured := meta.FindStatusCondition(conditions, v1alpha1.ConditionConfigured)
-	if configured != nil && configured.Reason == v1alpha1.ReasonInvalidSpec && phase == v1alpha1.PhasePending {
+
+	switch {
+	case configured == nil || phase != v1alpha1.PhasePending:
+	case configured.Reason == v1alpha1.ReasonInvalidSpec:
 		return exit.Errorf(exit.Unexpected, "remove it before you create it again: "+o.deleteCommand(object),
 			"%s cannot start: %s", object.GetName(), configured.Message)
+	case configured.Reason == v1alpha1.ReasonVolumesRetained:
+		return exit.Errorf(exit.Refused,
+			"it starts once you have chosen; to watch: "+o.factory.Program().Command("status", object.GetName(), "-w"),
+			"%s waits for you: %s", object.GetName(), configured.Message)
 	}
 
 	return nil

@@ -57,6 +57,14 @@ func TestWait_EndsWhenWaitingCannotHelp(t *testing.T) {
 				Message: "Web has no groups",
 			}),
 		},
+		"has left volumes | it starts once you have chosen": {
+			group(metav1.Condition{
+				Type:    v1alpha1.ConditionConfigured,
+				Status:  metav1.ConditionFalse,
+				Reason:  v1alpha1.ReasonVolumesRetained,
+				Message: "an earlier namespace has left volumes",
+			}),
+		},
 	} {
 		a := clitest.Start(t)
 		a.Add(t, objects...)

@@ -77,8 +77,6 @@ func needsByVerb() map[string]Need {
 					"coordination.k8s.io", "leases", InCluster, "get")),
 				leaseAgesRule(),
 				optional(rule("name the taints that keep pods from nodes", "", "nodes", InCluster, "list")),
-				atLevel(Install,
-					optional(rule("find the volume of a deleted PVC", "", "persistentvolumes", InCluster, "list"))),
 				atLevel(Data,
 					optional(rule("see whether the recovery key is saved; only the metadata of its Secret is read",
 						"", "secrets", InNamespace, "get"))),

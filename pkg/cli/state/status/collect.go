@@ -167,7 +167,6 @@ func (c *Collector) ReadSnapshot(ctx context.Context, name string) (Snapshot, er
 		Databases:        related.databases,
 		Logins:           related.logins,
 	}
-	input.PersistentVolumes = c.readVolumesAfterLoss(ctx, instance)
 
 	if related.podsRead {
 		input.Pods = FactsOfPods(related.pods)

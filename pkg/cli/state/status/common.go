@@ -3,8 +3,6 @@ package status
 import (
 	"time"
 
-	corev1 "k8s.io/api/core/v1"
-
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/kube/cluster"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/terminal/cmdline"
@@ -166,8 +164,6 @@ type CommonInput struct {
 	// could not be read.
 	WritesLeadTo      []string
 	WriteRoutingKnown bool
-	// PersistentVolumes is read only for an instance that has lost a volume.
-	PersistentVolumes []corev1.PersistentVolume
 	// Databases holds the objects of databases, and Logins those of logins. Both may include those of other servers.
 	Databases []v1alpha1.SQLServerDatabase
 	Logins    []v1alpha1.SQLServerLogin

@@ -4,7 +4,6 @@ import (
 	"strings"
 	"testing"
 
-	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
@@ -42,34 +41,6 @@ func wantOneCause(t *testing.T, in InstanceInput, verdict string, commands ...st
 			t.Errorf("step %d lacks %q: %+v", i, command, steps)
 		}
 	}
-}
-
-func TestInstance_BindsItsRetainedVolumeBeforeItRestores(t *testing.T) {
-	t.Parallel()
-
-	released := func(name, namespace string, createdAt int64) (volume corev1.PersistentVolume) {
-		volume.Name = name
-		volume.CreationTimestamp = metav1.Unix(createdAt, 0)
-		volume.Spec.ClaimRef = &corev1.ObjectReference{Namespace: namespace, Name: "data-single-0"}
-		volume.Spec.PersistentVolumeReclaimPolicy = corev1.PersistentVolumeReclaimRetain
-		volume.Status.Phase = corev1.VolumeReleased
-
-		return volume
-	}
-
-	const verdict = "Writes down: a volume is lost"
-
-	in := inputOfInstance(v1alpha1.PhaseFailed)
-	in.setCondition(v1alpha1.ConditionAvailable, metav1.ConditionFalse, diagnosis.New(v1alpha1.ReasonVolumeLost, 0,
-		"the PVC is gone", advice.Do("Restore", "restore"), advice.Look("Search", advice.ListVolumes())))
-
-	in.PersistentVolumes = []corev1.PersistentVolume{
-		released("older", "prod", 1), released("last", "prod", 2), released("foreign", "test", 3),
-	}
-	wantOneCause(t, in, verdict, advice.FreeVolume("last"), "delete sqlserverinstance single", "", "restore")
-
-	in.PersistentVolumes[1].Spec.PersistentVolumeReclaimPolicy = corev1.PersistentVolumeReclaimDelete
-	wantOneCause(t, in, verdict, "restore", advice.ListVolumes())
 }
 
 func TestInstance_BlamesTheQuotaForItsMissingService(t *testing.T) {

@@ -104,7 +104,6 @@ func (p commonParts) conclude(
 		}
 
 		quoteSeedingFailure(finding, further)
-		offerReleasedVolumes(finding, view, in)
 		in.Taints.complete(finding, in.Self)
 	}
 

@@ -296,10 +296,17 @@ func (ch *Checker) checkRoles(ctx context.Context, s *section, operator installa
 		return
 	}
 
-	checked, missing, err := ch.compareRoles(ctx, objects)
+	checked, granted, missing, err := ch.compareRoles(ctx, objects)
 	if err != nil {
 		s.addReadError("roles", err)
 		return
+	}
+
+	if !isGranted(granted, "", "persistentvolumes", "list") {
+		s.addWarning(CodeOperatorRules, "retained volumes",
+			"the guard is off, because the operator may not list PersistentVolumes: "+
+				"after a deleted namespace, a server starts empty beside its old volumes",
+			operator.UpgradeCommand(ch.Self)+" as a cluster administrator")
 	}
 
 	if len(missing) > 0 {
@@ -314,11 +321,11 @@ func (ch *Checker) checkRoles(ctx context.Context, s *section, operator installa
 }
 
 // compareRoles compares the Roles and ClusterRoles among the rendered objects with those in the cluster. It returns how
-// many of them exist, and a description of each missing role and permission.
+// many of them exist, their rules, and a description of each missing role and permission.
 func (ch *Checker) compareRoles(
 	ctx context.Context,
 	objects []*unstructured.Unstructured,
-) (checked int, missing []string, err error) {
+) (checked int, granted []rbacv1.PolicyRule, missing []string, err error) {
 	for _, object := range objects {
 		var want, have rbacv1.ClusterRole
 
@@ -329,7 +336,7 @@ func (ch *Checker) compareRoles(
 		}
 
 		if err := runtime.DefaultUnstructuredConverter.FromUnstructured(object.Object, &want); err != nil {
-			return 0, nil, err
+			return 0, nil, nil, err
 		}
 
 		live := object.DeepCopy()
@@ -340,21 +347,22 @@ func (ch *Checker) compareRoles(
 		}
 
 		if err != nil {
-			return 0, nil, err
+			return 0, nil, nil, err
 		}
 
 		if err := runtime.DefaultUnstructuredConverter.FromUnstructured(live.Object, &have); err != nil {
-			return 0, nil, err
+			return 0, nil, nil, err
 		}
 
 		checked++
+		granted = append(granted, have.Rules...)
 
 		for _, gap := range missingPermissions(want.Rules, have.Rules) {
 			missing = append(missing, manifests.Describe(object)+" lacks "+gap)
 		}
 	}
 
-	return checked, missing, nil
+	return checked, granted, missing, nil
 }
 
 // missingPermissions lists each verb and resource that the wanted rules grant and the present ones do not, in the form

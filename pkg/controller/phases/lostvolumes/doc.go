@@ -6,4 +6,5 @@
 // replica out of the commit rule and joins it again.
 //
 // Kubernetes shows no loss if the volume of an instance is wiped. FindWipe and RecognizeServer notice that.
+// FindRetained finds the volumes that deleted PVCs have left.
 package lostvolumes

@@ -327,6 +327,10 @@ func reportInstanceLoss(sc *scope.Scope, affected replica, lost *scope.LostVolum
 	lost.Next = "The operator does not start the instance on an empty volume"
 	lost.Steps = scope.RestoreSteps(sc.Server)
 
+	if len(sc.RetainedVolumes) > 0 {
+		lost.Steps = []advice.Step{takeBackStep(sc), scope.RestoreStep(sc.Server)}
+	}
+
 	if lost.Pod != nil && lost.Pod.DeletionTimestamp == nil && lost.Loss() != ag.VolumeNodeGone {
 		lost.Next = "The server loses that volume when its pod stops, so the operator keeps the pod"
 		lost.Steps = rescueSteps(sc, affected)

@@ -51,7 +51,8 @@ func (r *Reconciler) EnsureMachineKey(ctx context.Context, sc *scope.Scope) erro
 
 	// The Secret also holds the password with which the instance managers log in inside the contained group.
 	switch {
-	case secret == nil && !sc.HasPassword: // no server has run yet, so no volume has a key
+	case secret == nil && !mayHaveMachineKey(sc) && sc.BlocksPodCreation: // The volumes are not chosen yet.
+	case secret == nil && !mayHaveMachineKey(sc):
 		_, err = r.createSecret(ctx, sc.Server.MachineKeySecret(newMachineKey(), password))
 	case secret == nil:
 		reportMissingMachineKey(sc, v1alpha1.ReasonSecretMissing, "does not exist")
@@ -74,6 +75,9 @@ func (r *Reconciler) EnsureMachineKey(ctx context.Context, sc *scope.Scope) erro
 	return err
 }
 
+// mayHaveMachineKey reports whether a server has run on one of the volumes. sa then has a password too.
+func mayHaveMachineKey(sc *scope.Scope) bool { return sc.HasPassword || sc.HasTakenBackVolumes }
+
 // reportMissingMachineKey reports a Secret with the machine key that cannot be used. That blocks the creation of pods
 // only before the first start, because pods on volumes that have the key must still be recreated.
 func reportMissingMachineKey(sc *scope.Scope, reason, fault string) {
@@ -89,7 +93,7 @@ func reportMissingMachineKey(sc *scope.Scope, reason, fault string) {
 			advice.Do("Then create the Secret from that file", advice.SecretFromFile(
 				server.Namespace, v1alpha1.MachineKeySecretName(server.Name), v1alpha1.MachineKeyEntry,
 			))),
-		BlocksPods:          !sc.HasPassword, // sa has a password once a server has run
+		BlocksPods:          !mayHaveMachineKey(sc),
 		BlocksEmptyReplicas: true,
 	})
 }

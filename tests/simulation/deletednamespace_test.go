@@ -1,0 +1,71 @@
+//go:build linux
+
+package simulation
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
+)
+
+// The whole operator meets a deleted namespace. The checker finds each acknowledged row again at the end.
+func TestAServerOpensOnTheVolumesOfItsDeletedNamespace(t *testing.T) {
+	t.Parallel()
+
+	for _, kind := range []string{config.KindAvailabilityGroup, config.KindInstance} {
+		t.Run(kind, func(t *testing.T) {
+			t.Parallel()
+			runAPISweep(t, apiCase{kind: kind, afterCreation: func(s *apiSweep) []sweepStep {
+				return []sweepStep{s.backupStep(), s.deletedNamespaceStep()}
+			}})
+		})
+	}
+}
+
+func (s *apiSweep) deletedNamespaceStep() sweepStep {
+	var takenBackAt time.Duration
+
+	return sweepStep{
+		name: "deleted namespace",
+		begin: func() {
+			s.recreateNamespace()
+			s.creationStep().begin()
+			s.waitUpTo(time.Minute, func() string { return "at rest" })
+
+			shown := snapshotText(s.askPlugin())
+			if len(allObjects[*corev1.PersistentVolumeClaim](s.store)) > 0 ||
+				!strings.Contains(shown, v1alpha1.ReasonVolumesRetained) {
+				s.failRun("the server does not wait for its volumes")
+			}
+
+			for _, volume := range allObjects[*corev1.PersistentVolume](s.store) {
+				volume = volume.DeepCopy()
+				volume.Spec.ClaimRef.UID = ""
+				s.store.putObject(volume)
+			}
+
+			takenBackAt = s.world.now()
+		},
+		lacks: func() string { return lacksUnless(s.checker.lastAck > takenBackAt, "no new commit") },
+	}
+}
+
+func (s *apiSweep) recreateNamespace() {
+	for _, table := range s.store.tables {
+		for _, name := range sortedKeys(table.byName) {
+			stored := table.byName[name]
+			if kind := stored.GetObjectKind().GroupVersionKind().Kind; !isClusterWide[kind] || kind == "Namespace" {
+				s.store.removeObject(stored.Object)
+			}
+		}
+	}
+
+	clear(s.lastApplied)
+	s.store.putObject(&corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: namespace}})
+}
