@@ -30,6 +30,7 @@ func (b *BackupSpec) Effective() BackupSpec {
 		return BackupSpec{Mode: effective.Mode, ExcludedDatabases: effective.ExcludedDatabases}
 	}
 
+	effective.IfArchiveExists = cmp.Or(effective.IfArchiveExists, IfArchiveExistsWait)
 	effective.FullSchedule = cmp.Or(effective.FullSchedule, DefaultFullSchedule)
 	effective.DifferentialSchedule = cmp.Or(effective.DifferentialSchedule, DefaultDifferentialSchedule)
 	effective.LogIntervalSeconds = cmp.Or(effective.LogIntervalSeconds, DefaultLogIntervalSeconds)

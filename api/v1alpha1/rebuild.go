@@ -20,18 +20,16 @@ const (
 	ReasonNothingToRestore = "NothingToRestore"
 )
 
-// ConditionStartedEmpty is true while a server lacks databases that an earlier server of its namespace and name has
-// backed up, and no person has confirmed that. Its reason is then [ReasonStartedEmpty].
+// Names that only objects of release 0.8.0 have. The operator removes the condition, and ignores the annotation.
 const (
-	ConditionStartedEmpty = "StartedEmpty"
-	ReasonStartedEmpty    = "StartedEmpty"
+	ConditionStartedEmpty       = "StartedEmpty"
+	ReasonStartedEmpty          = "StartedEmpty"
+	AnnotationConfirmEmptyStart = Group + "/confirm-empty-start"
 )
 
 // Annotations of a group or an instance. Each value names what the person has seen, so that an annotation that stays
 // in Git decides nothing in the next rebuild.
 const (
-	// AnnotationConfirmEmptyStart names the newest earlier archive, and confirms that its databases are not wanted.
-	AnnotationConfirmEmptyStart = Group + "/confirm-empty-start"
 	// AnnotationRestoreArchive names the archive that a rebuild restores, if several could be meant.
 	AnnotationRestoreArchive = Group + "/restore-archive"
 	// AnnotationRestoreWithoutKey names the archive that a rebuild restores without the recovery key.
@@ -42,7 +40,7 @@ const (
 
 // LooksForArchive reports whether a new server stays closed until its store was searched for earlier backups.
 func (b *BackupSpec) LooksForArchive() bool {
-	return b.Managed() && (b.IfArchiveExists == IfArchiveExistsRestore || b.IfArchiveExists == IfArchiveExistsWait)
+	return b.Managed() && b.IfArchiveExists != IfArchiveExistsStartEmpty
 }
 
 // RecoveryKeySecret returns the name of the Secret that has, or gets, the recovery key of a server.

@@ -60,7 +60,7 @@ const (
 const PhaseRestoring Phase = "Restoring"
 
 // ConditionRestored is true if spec.restoreFrom or spec.backup.ifArchiveExists was carried out, or has nothing to do.
-// Only a resource that was created with one of these fields has it.
+// Only a resource that was created with restoreFrom, or with a store to search, has it.
 const ConditionRestored = "Restored"
 
 // Reasons of [ConditionRestored].

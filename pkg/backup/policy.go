@@ -27,10 +27,8 @@ type Policy struct {
 	Archive string `json:"archive,omitempty"`
 	// EarlierArchives are the server's other archives. They are only read.
 	EarlierArchives []string `json:"earlierArchives,omitempty"`
-	// Origin is how the server began, if the operator knows that. GivenUpArchive is the earlier archive without whose
-	// databases a person lets the server run.
-	Origin         Origin `json:"origin,omitempty"`
-	GivenUpArchive string `json:"givenUpArchive,omitempty"`
+	// Origin is how the server began, if the operator knows that.
+	Origin Origin `json:"origin,omitempty"`
 	// Recreated counts how often the resource was deleted and created again on the volumes of this archive.
 	Recreated int64 `json:"recreated,omitempty"`
 	// Full and Differential are five-field cron expressions in Zone, or [Never].

@@ -36,8 +36,4 @@ const (
 type Predecessors struct {
 	// Archives has those with backups of user databases, the newest first.
 	Archives []string `json:"archives,omitempty"`
-	// Unrestored has those with databases that the server lacks, the newest first, until a person confirms that.
-	// Contents describes them.
-	Unrestored []string `json:"unrestored,omitempty"`
-	Contents   string   `json:"contents,omitempty"`
 }

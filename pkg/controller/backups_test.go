@@ -242,7 +242,7 @@ func TestAFaultInTheBackupSpecIsNamedAndHoldsUpNothing(t *testing.T) {
 			},
 			object(t,
 				"kind: SQLServerInstance\nmetadata: {name: shop}\nspec: {acceptEula: \"Y\", backup: {store: {s3: "+
-					"{bucket: sql, "+c.s3+"}}, "+c.more+"}}", ns),
+					"{bucket: sql, "+c.s3+"}}, ifArchiveExists: StartEmpty, "+c.more+"}}", ns),
 		} {
 			if err := a.cli.Create(t.Context(), o); err != nil {
 				t.Fatal(err)
@@ -418,7 +418,7 @@ func TestAnInstanceIsBackedUpOnRequest(t *testing.T) {
 	ns := a.namespace(t)
 	if err := a.cli.Create(t.Context(), object(t,
 		"kind: SQLServerInstance\nmetadata: {name: shop}\nspec: {acceptEula: \"Y\", backup: {store: {s3: "+
-			"{bucket: sql}}}}", ns)); err != nil {
+			"{bucket: sql}}, ifArchiveExists: StartEmpty}}", ns)); err != nil {
 		t.Fatal(err)
 	}
 

@@ -22,7 +22,7 @@ func TestASourceClosesOnlyOnceItsPrimaryCanTakeTheLastBackups(t *testing.T) {
 
 	if err := a.cli.Create(t.Context(), object(t,
 		"kind: SQLServerInstance\nmetadata: {name: shop}\nspec: {acceptEula: \"Y\", backup: {store: {s3: "+
-			"{bucket: sql}}}}", ns)); err != nil {
+			"{bucket: sql}}, ifArchiveExists: StartEmpty}}", ns)); err != nil {
 		t.Fatal(err)
 	}
 

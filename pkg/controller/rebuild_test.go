@@ -8,6 +8,8 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
@@ -87,6 +89,21 @@ func TestAFirstStartOpensAndGetsAKeyOnlyOnceTheStoreHasNoArchive(t *testing.T) {
 
 		if !l.hasGeneratedKey() {
 			t.Errorf("%s: the new server has no key", kind)
+		}
+	}
+}
+
+func TestByDefaultNothingOpensBesideAnArchiveUntilTheFieldIsSet(t *testing.T) {
+	t.Parallel()
+
+	for _, kind := range []string{desired.KindInstance, desired.KindGroup} {
+		l := newRestoringServer(t, kind, "backup: {"+ownStore+"}")
+		l.reports["shop-1 check"] = backup.RecoveryReport{Stage: backup.RecoveryEmpty}
+		l.reports[firstRestore] = waitsFor(backup.ObstacleArchiveExists, "shop-k3v9x2")
+		l.expect(false, v1alpha1.ReasonArchiveExists)
+
+		if !l.tasks[firstRestore].Rebuild.Wait {
+			t.Errorf("%s: the replica is allowed to restore", kind)
 		}
 	}
 }
@@ -202,10 +219,10 @@ func TestRemovingRestoreFromAfterItsRestoreStartsNoRebuild(t *testing.T) {
 	}
 }
 
-func TestAServerThatHasOpenedIsNotClosedByTheField(t *testing.T) {
+func TestAServerThatHasOpenedIsNotClosedByItsStore(t *testing.T) {
 	t.Parallel()
 
-	spec := v1alpha1.ServerSpec{Backup: &v1alpha1.BackupSpec{IfArchiveExists: v1alpha1.IfArchiveExistsWait}}
+	spec := v1alpha1.ServerSpec{Backup: &v1alpha1.BackupSpec{Store: &v1alpha1.StoreSpec{}}}
 	group := &v1alpha1.SQLServerAvailabilityGroup{}
 	instance := &v1alpha1.SQLServerInstance{}
 	group.Spec.ServerSpec, instance.Spec.ServerSpec = spec, spec
@@ -219,5 +236,16 @@ func TestAServerThatHasOpenedIsNotClosedByTheField(t *testing.T) {
 
 	if group.Restoring() || instance.Restoring() {
 		t.Error("a server that has served is closed")
+	}
+}
+
+func TestTheStoredConditionOfAnEmptyStartIsRemoved(t *testing.T) {
+	t.Parallel()
+
+	f := threeInStep()
+	f.Group.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionStartedEmpty, Status: metav1.ConditionTrue}}
+
+	if stored := meta.FindStatusCondition(statusOf(f).Conditions, v1alpha1.ConditionStartedEmpty); stored != nil {
+		t.Errorf("the condition stays for good: %+v", stored)
 	}
 }

@@ -94,13 +94,6 @@ const restoreUnproven = `max without ` +
 
 const restoreUnprovenSelector = `{condition="BackupsHealthy",reason=~"` + v1alpha1.ReasonRestoreUnproven + `"}`
 
-const startedEmpty = `max without (container, endpoint, instance, job, pod, condition, reason, group) (` +
-	`label_replace(kubectl_mssql_controller_group_condition` + startedEmptySelector +
-	`, "name", "$1", "group", "(.+)")` +
-	` or kubectl_mssql_controller_instance_condition` + startedEmptySelector + `) == 1`
-
-const startedEmptySelector = `{condition="` + v1alpha1.ConditionStartedEmpty + `"}`
-
 // outageReasons are the reasons of the condition Available that mean an outage. A group that is being
 // created has others.
 const outageReasons = v1alpha1.ReasonNoPrimary + "|" + v1alpha1.ReasonCommitsBlocked + "|" +
@@ -204,14 +197,6 @@ func allAlerts(o Options) []alert {
 			summary: "recent changes in " + namespaceAndName +
 				" are not in the backup store, or that cannot be checked",
 			command: statusCommand,
-		},
-		{
-			name:       "MSSQLStartedEmpty",
-			expr:       unlessHibernated(startedEmpty),
-			pendingFor: "2m",
-			severity:   "critical",
-			summary:    namespaceAndName + " runs without databases that an earlier server of its name has backed up",
-			command:    statusCommand,
 		},
 		{
 			name:       "MSSQLStandbyBehind",

@@ -76,7 +76,6 @@ func TestAlerts_NameConditionsAndReasonsThatExist(t *testing.T) {
 		v1alpha1.ConditionCutoverUnfinished, v1alpha1.ConditionRepeatedFailovers,
 		v1alpha1.ConditionRecoveryBlocked, v1alpha1.ConditionHibernated,
 		v1alpha1.ConditionBackupsHealthy, v1alpha1.ConditionStoragePressure, v1alpha1.ConditionRestored,
-		v1alpha1.ConditionStartedEmpty,
 	}
 
 	var named []string

@@ -4,17 +4,15 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"testing"
 	"time"
 
-	"k8s.io/apimachinery/pkg/api/meta"
-
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
-// An instance is lost twice. It first starts empty, and then meets each wait of a rebuild, whose printed step ends it.
+// An instance is lost twice. It first starts empty without its store, and then meets each wait of a rebuild, whose
+// printed step ends it.
 func TestGitOpsEachWaitHasAWayOn(t *testing.T) {
 	e := suite(t, "gitops")
 	e.startStore(t)
@@ -33,26 +31,21 @@ func TestGitOpsEachWaitHasAWayOn(t *testing.T) {
 
 	e.loseInstance(t, name)
 
-	t.Log("Without the field, the server starts empty and says so.")
-	e.instanceWith(t, name, backupFlags()...)
-	e.waitInstance(t, namespace, name, "reporting its empty start", hasStartedEmpty)
-
-	screen := e.plugin(t, time.Minute, "status", name, "-n", namespace, "--exit-code").must(t, 0).stdout
-	if headline, _, _ := strings.Cut(screen, "\n"); !strings.Contains(headline, firstArchive) {
-		t.Errorf("the first line does not name archive %s", firstArchive)
-	}
-
+	t.Log("A server that gets its store later does not replace the first archive.")
+	e.instanceWith(t, name)
+	e.plugin(t, 3*time.Minute,
+		append([]string{"backup", "configure", name, "-n", namespace, "--yes"}, backupFlags()...)...).must(t, 0)
 	e.query(t, name, "master", "CREATE DATABASE fresh")
 	e.backUpInstance(t, name)
 	e.loseInstance(t, name)
 
-	t.Log("With Wait and a store that refuses, the server stays closed.")
+	t.Log("By default, the server stays closed while its store refuses.")
 	e.setStoreKey(t, func(key string) string { return key + "-wrong" })
-	e.instanceWith(t, name, append(backupFlags(), "--backup-if-archive-exists", "Wait", "--wait=false")...)
+	e.instanceWith(t, name, append(backupFlags(), "--wait=false")...)
 	e.screenOfWait(t, name, "Store")
 	e.setStoreKey(t, func(key string) string { return key })
 
-	screen = e.screenOfWait(t, name, "ArchiveExists")
+	screen := e.screenOfWait(t, name, "ArchiveExists")
 	toRestore := printedArguments(t, strings.ReplaceAll(screen, "'", ""), `kubectl (patch .*"Restore".*)`)
 	e.kubectl(t, toRestore...).must(t, 0)
 
@@ -68,40 +61,6 @@ func TestGitOpsEachWaitHasAWayOn(t *testing.T) {
 	e.wantLedgerRow(t, name)
 	e.plugin(t, time.Minute, "status", name, "-n", namespace, "--exit-code").must(t, 0)
 	e.loseInstance(t, name)
-}
-
-// A server that has started empty can restore from the earlier archive, or give that up.
-func TestGitOpsEmptyStartEndsWithEitherStep(t *testing.T) {
-	e := suite(t, "gitops")
-	e.startStore(t)
-
-	name := fmt.Sprint("empty-", time.Now().Unix()%100000)
-	hasDecided := func(i *v1alpha1.SQLServerInstance) bool { return !hasStartedEmpty(i) }
-	startAgain := func() (screen string) {
-		e.backUpInstance(t, name)
-		e.loseInstance(t, name)
-		e.instanceWith(t, name, backupFlags()...)
-		e.waitInstance(t, namespace, name, "reporting its empty start", hasStartedEmpty)
-
-		return e.plugin(t, time.Minute, "status", name, "-n", namespace).stdout
-	}
-
-	e.instanceWith(t, name, backupFlags()...)
-	e.writeLedgerRow(t, name)
-
-	restore := printedArguments(t, startAgain(), `kubectl mssql (restore .*)`)
-	restore[slices.Index(restore, "DATABASE")] = "ledger"
-	e.plugin(t, 4*time.Minute, append(restore, "--yes")...).must(t, 0)
-	e.wantLedgerRow(t, name)
-	e.waitInstance(t, namespace, name, "rid of the finding", hasDecided)
-
-	e.kubectl(t, printedArguments(t, startAgain(), `kubectl (annotate .*)`)...).must(t, 0)
-	e.waitInstance(t, namespace, name, "rid of the finding", hasDecided)
-	e.loseInstance(t, name)
-}
-
-func hasStartedEmpty(i *v1alpha1.SQLServerInstance) bool {
-	return meta.IsStatusConditionTrue(i.Status.Conditions, v1alpha1.ConditionStartedEmpty)
 }
 
 // backUpInstance takes a full backup, and returns the archive.

@@ -72,8 +72,8 @@ func (c archiveContents) getsBackups(d serverset.Database) bool {
 // hasUserData reports whether the archive has backups of user databases, even if none of them can be used.
 func (c archiveContents) hasUserData() bool { return len(c.userDatabases)+len(c.unusableFolders) > 0 }
 
-// candidates returns the archives that may hold the server's last data, the newest first.
-func (l Lineage) candidates() (found Lineage) {
+// Candidates returns the archives that may hold the server's last data, the newest first.
+func (l Lineage) Candidates() (found Lineage) {
 	for i, contents := range l {
 		if contents.hadDatabases() {
 			found = append(found, contents)
@@ -130,7 +130,7 @@ func (l Lineage) WithBackups() Lineage {
 // Unrestored returns the archives that may hold the server's last data, and whose databases a server with these
 // families lacks.
 func (l Lineage) Unrestored(families []string) Lineage {
-	return slices.DeleteFunc(l.candidates(), func(c archiveContents) bool { return c.isContinuedBy(families) })
+	return slices.DeleteFunc(l.Candidates(), func(c archiveContents) bool { return c.isContinuedBy(families) })
 }
 
 // isContinuedBy reports whether a server with these families has the databases that the archive's server had last.

@@ -13,7 +13,7 @@ import (
 // ChooseForRebuild returns the recovery that brings a lost server back. Its Archive is empty if there is nothing to
 // restore. An error is a [*Refusal]. key is nil without the recovery key.
 func (l Lineage) ChooseForRebuild(rebuild backup.Rebuild, key serverset.Key, now time.Time) (backup.Recovery, error) {
-	candidates := l.candidates()
+	candidates := l.Candidates()
 	if len(candidates) == 0 {
 		return backup.Recovery{}, nil
 	}

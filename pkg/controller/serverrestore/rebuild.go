@@ -52,7 +52,7 @@ func (p pass) buildRebuildTask(ctx context.Context) (ag.RecoverTask, error) {
 	}
 
 	rebuild := &backup.Rebuild{
-		Wait:               spec.IfArchiveExists == v1alpha1.IfArchiveExistsWait,
+		Wait:               spec.Effective().IfArchiveExists == v1alpha1.IfArchiveExistsWait,
 		Archive:            p.annotations[v1alpha1.AnnotationRestoreArchive],
 		LogIntervalSeconds: spec.Effective().LogIntervalSeconds,
 	}

@@ -244,6 +244,8 @@ func setConditions(
 		meta.RemoveStatusCondition(list, v1alpha1.ConditionSettingsIgnored)
 	}
 
+	meta.RemoveStatusCondition(list, v1alpha1.ConditionStartedEmpty) // No pass would end it.
+
 	_, readyHasVerdict := verdicts[v1alpha1.ConditionReady]
 	if available := meta.FindStatusCondition(*list, v1alpha1.ConditionAvailable); available != nil && !readyHasVerdict {
 		ready := *available

@@ -5,7 +5,6 @@ package backups
 import (
 	"cmp"
 	"context"
-	"errors"
 	"strings"
 	"time"
 
@@ -16,9 +15,8 @@ import (
 )
 
 const (
-	reasonUnrestored         = "StartedEmpty"
 	reasonPredecessorsUnread = "EarlierArchivesUnread"
-	// predecessorRecheck is the pause after a search that has failed, or has found databases that the server lacks.
+	// predecessorRecheck is the pause after a search that has failed.
 	predecessorRecheck = time.Minute
 )
 
@@ -34,29 +32,25 @@ type predecessorCheck struct {
 }
 
 type predecessorInputs struct {
-	archive        *archive.Archive
-	origin         backup.Origin
-	givenUpArchive string
-	// families counts only while the server lacks databases.
+	archive *archive.Archive
+	origin  backup.Origin
+	// families counts only while the origin is open.
 	families string
 }
 
 // checkPredecessorsIfDue looks for backups of earlier servers with this namespace and name, so that they stay within
-// reach, and so that a person learns of databases that were not restored.
+// reach, and so that the next rebuild knows whether this archive has replaced them.
 func (m *maintenance) checkPredecessorsIfDue() {
 	check := &m.predecessors
 
-	inputs := predecessorInputs{
-		archive:        m.store.archive,
-		origin:         m.policy.Origin,
-		givenUpArchive: m.policy.GivenUpArchive,
-	}
+	inputs := predecessorInputs{archive: m.store.archive, origin: m.policy.Origin}
+
 	var families []string
 	for _, db := range m.inventory.databases {
 		families = append(families, db.Family)
 	}
 
-	if check.found != nil && len(check.found.Unrestored) > 0 {
+	if check.found != nil && len(check.found.Archives) > 0 && check.origin == "" {
 		inputs.families = strings.Join(families, " ")
 	}
 
@@ -66,6 +60,7 @@ func (m *maintenance) checkPredecessorsIfDue() {
 
 	if inputs.archive != check.askedWith.archive {
 		check.found = nil
+		check.origin = ""
 	}
 
 	check.askedWith = inputs
@@ -79,33 +74,20 @@ func (m *maintenance) checkPredecessorsIfDue() {
 			m.recordProblem(reasonPredecessorsUnread, backup.SeverityNote,
 				"cannot look for backups of earlier servers with this name", "", err)
 
-			if err != nil || len(found.Unrestored) > 0 {
+			if err != nil {
 				check.job.dueAt = m.monotonicNow() + predecessorRecheck
 			}
 
 			if err == nil && inputs.archive == m.store.archive {
 				check.origin = cmp.Or(check.origin, origin)
-				m.recordPredecessors(found)
+				check.found = &found
 			}
 		}
 	})
 }
 
-func (m *maintenance) recordPredecessors(found backup.Predecessors) {
-	m.predecessors.found = &found
-	if len(found.Unrestored) == 0 {
-		delete(m.problemsByReason, reasonUnrestored)
-		return
-	}
-
-	m.recordProblem(reasonUnrestored, backup.SeverityNote,
-		m.Config.Name+" lacks databases that the store has from an earlier server of that name", "",
-		errors.New(found.Contents))
-}
-
-// compare reads the earlier archives, and returns those whose databases the server lacks. Once that question is
-// settled, it writes the answer into the server's own archive, where the next rebuild finds it, and returns
-// that origin too.
+// compare reads the earlier archives. Once it is known that the server has replaced them, it writes that origin into
+// the server's own archive, where the next rebuild finds it. Without an origin, that rebuild lets a person choose.
 func (in predecessorInputs) compare(
 	ctx context.Context,
 	s store.Store,
@@ -126,19 +108,11 @@ func (in predecessorInputs) compare(
 		return found, recorded, err
 	}
 
-	origin := in.origin
-	switch unrestored := lineage.Unrestored(families); {
-	case origin != "":
-	case len(unrestored) == 0:
-		origin = backup.OriginSameDatabases
-	case unrestored[0].ID == in.givenUpArchive:
-		origin = backup.OriginEmpty
-	default:
-		found.Unrestored = unrestored.IDs()
-		found.Contents = unrestored.String()
-
+	if in.origin == "" && len(lineage.Unrestored(families)) > 0 {
 		return found, "", nil
 	}
+
+	origin := cmp.Or(in.origin, backup.OriginSameDatabases)
 
 	return found, origin, in.archive.PutOrigin(ctx, origin)
 }

@@ -21,13 +21,10 @@ func (w *world) beginArchive(n *node, id string) {
 	w.caughtUp(time.Hour)
 }
 
-// awaitPredecessors waits until the server reports these unrestored archives, and checks the origin in its own one.
-func (w *world) awaitPredecessors(n *node, origin backup.Origin, unrestored ...string) {
+// awaitPredecessors waits until the server reports the earlier archives, and checks the origin in its own one.
+func (w *world) awaitPredecessors(n *node, origin backup.Origin) {
 	w.t.Helper()
-	w.until("the earlier archives are compared", time.Minute, func() bool {
-		found := n.summary().Predecessors
-		return found != nil && slices.Equal(found.Unrestored, unrestored)
-	})
+	w.until("the earlier archives are compared", time.Minute, func() bool { return n.summary().Predecessors != nil })
 
 	own, err := archive.Open(w.t.Context(), w.store, n.summary().Archive)
 	if err != nil {
@@ -54,19 +51,18 @@ func TestNewArchive_OnTheSameDatabasesKeepsTheEarlierOneWithinReach(t *testing.T
 	})
 }
 
-func TestNewArchive_NamesAnEarlierOneWithOtherDatabasesUntilThatIsGivenUp(t *testing.T) {
+func TestNewArchive_ReplacesAnEarlierOneWithOtherDatabasesOnlyIfAPersonHasSaidSo(t *testing.T) {
 	inWorld(t, setup{}, func(w *world) {
 		n := w.ready("orders")
 		w.beginArchive(n, "ag1-second")
 		n.sql("DROP DATABASE orders")
 		w.create("orders")
 
-		w.change(func() { w.policy.GivenUpArchive = archiveID }) // the confirmation of an earlier empty start
 		w.beginArchive(n, "ag1-third")
-		w.awaitPredecessors(n, "", "ag1-second")
-		w.problem(time.Minute, backup.SeverityNote, reasonUnrestored, "ag1-second", "orders")
+		w.awaitPredecessors(n, "")
 
-		w.change(func() { w.policy.GivenUpArchive = "ag1-second" })
+		w.change(func() { w.policy.Origin = backup.OriginEmpty })
+		w.beginArchive(n, "ag1-fourth")
 		w.awaitPredecessors(n, backup.OriginEmpty)
 		w.noProblem()
 	})

@@ -298,7 +298,7 @@ func (r *reporter) isLeftToPrimary(problem backup.Problem, now time.Time) bool {
 	}
 
 	switch problem.Reason {
-	case reasonRetentionFailed, reasonRetentionHeld, reasonUnrestored, reasonPredecessorsUnread, reasonTermUnknown:
+	case reasonRetentionFailed, reasonRetentionHeld, reasonPredecessorsUnread, reasonTermUnknown:
 		return true
 	case reasonObjectsLost:
 		// A secondary can notice a loss first. The primary's retention finds it within a day.

@@ -7,8 +7,6 @@ const (
 	NoImpact Impact = iota
 	ChangeWaits
 	BackupsAtRisk
-	// NotRestored means that the server runs without data that an earlier server of its name has backed up.
-	NotRestored
 	ReplicaOut
 	// SpecRefused means that the operator does not carry out a part of the spec.
 	SpecRefused
@@ -27,7 +25,6 @@ var impacts = map[Impact]struct{ name, words string }{
 	NoImpact:      {name: "None"},
 	ChangeWaits:   {name: "ChangeWaits", words: "a change waits"},
 	BackupsAtRisk: {name: "BackupsAtRisk", words: "backups are at risk"},
-	NotRestored:   {name: "NotRestored", words: "the earlier data is not restored"},
 	ReplicaOut:    {name: "ReplicaOut", words: "a replica is out"},
 	SpecRefused:   {name: "SpecRefused", words: "the spec is not applied"},
 	Impaired:      {name: "Impaired", words: "the server is degraded"},

@@ -404,9 +404,6 @@ func checkEntries() []Entry {
 				"spec.edition is immutable. To change it, delete the group or instance and apply it again with the " +
 					"new edition. The data stays on its volumes, and the servers are down in between. " +
 					"If it has spec.deletionProtection, set that to false first.",
-				"Before you delete the resource, keep its certificate authority, which clients trust, from being " +
-					"deleted with it: " +
-					`kubectl patch secret NAME-ca --type merge -p '{"metadata":{"ownerReferences":null}}'`,
 				"A group cannot change to or from Standard in this way. Create a new group with the other edition, " +
 					"and cut over to it.",
 			},
@@ -484,18 +481,6 @@ func checkEntries() []Entry {
 			Do: []string{
 				"Print the key, and store it outside the cluster and the backup store: kubectl mssql backup key NAME",
 				"Then confirm that you have saved it: kubectl mssql backup key NAME --saved",
-			},
-		},
-		{
-			Code:  "MSSQL5221",
-			Name:  "RebuildStartsEmpty",
-			Title: "A rebuild would start empty",
-			Summary: "If the cluster is lost and the same manifest is applied again, the server starts without its " +
-				"databases, and applications can write to it. With spec.backup.ifArchiveExists set to Restore, it " +
-				"restores its backups first. With Wait, it accepts no clients until you change that field.",
-			Do: []string{
-				"Set the field, which restarts nothing: " +
-					"kubectl mssql backup configure NAME --backup-if-archive-exists Restore",
 			},
 		},
 		{

@@ -8,39 +8,12 @@ func rebuildEntries() []Entry {
 
 	return []Entry{
 		{
-			Code:  "MSSQL3700",
-			Name:  "StartedEmpty",
-			Title: "The server runs without its earlier data",
-			Summary: "This server lacks the databases of an earlier server with the same namespace and name, whose " +
-				"backups are in the backup store. That happens when a manifest is applied again after the volumes " +
-				"were lost. Applications can write, but they do not find their data.",
-			Steps: []Step{
-				look("See which databases the earlier archives have", plugin("backup", "list", "--store", "URL")),
-				do("To get a database back without logins and jobs, restore it. Add --replace if an empty one has "+
-					"its name",
-					plugin("restore", atServer, "--database", atDatabase, "--archive", "ARCHIVE")),
-				do("If the earlier databases are not wanted, confirm the empty start",
-					kubectl("annotate", atKind, atServer, "kubectl-mssql.io/confirm-empty-start=ARCHIVE")),
-			},
-			Do: []string{
-				"To get databases, logins and jobs back, rebuild the server instead. Stop the applications, and set " +
-					"spec.backup.ifArchiveExists to Restore in the manifest. Save this server's recovery key, which " +
-					"decrypts the logins and jobs in its backups. In the Secret with that key, add the earlier " +
-					"server's key as a second line. Then delete the resource and its PVCs, and apply the manifest " +
-					"again. What was written since the empty start is then only in the backups of the deleted server.",
-				"If you have already restored all the databases singly, a rebuild uses this server's backups, which " +
-					"lack the earlier logins and jobs. To get those, create a server with the earlier archive in " +
-					"spec.restoreFrom.",
-			},
-			Meaning: Meaning{Impact: NotRestored, EndedBy: v1alpha1.WaitsForUser},
-		},
-		{
 			Code:  "MSSQL3701",
 			Name:  "ArchiveExists",
 			Title: "The store has earlier backups of this server",
 			Summary: "The server is new, and the backup store has backups of a server with the same namespace and " +
-				"name. spec.backup.ifArchiveExists is Wait, so the server accepts no clients until you change that " +
-				"field.",
+				"name. The server accepts no clients until you choose in spec.backup.ifArchiveExists, whose default " +
+				"is Wait.",
 			Steps: []Step{
 				do("To restore the backups, set spec.backup.ifArchiveExists to Restore",
 					kubectl("edit", atKind, atServer)),
@@ -90,8 +63,8 @@ func rebuildEntries() []Entry {
 			Code:  "MSSQL3704",
 			Name:  "NothingToRestore",
 			Title: "There was nothing to restore",
-			Summary: "spec.backup.ifArchiveExists is set, but the operator has restored nothing. The backup store " +
-				"had no earlier backups of this server, the volumes had data already, or you changed the field while " +
+			Summary: "The new server has opened without a restore. The backup store had no earlier backups of this " +
+				"server, the volumes had data already, or you set spec.backup.ifArchiveExists to StartEmpty while " +
 				"the server waited.",
 			Look:    []string{"kubectl mssql status NAME"},
 			Do:      []string{"Nothing is needed."},

@@ -54,7 +54,6 @@ var conditionSources = []conditionSource{
 	when(v1alpha1.ConditionEncrypted, isFalse(v1alpha1.ReasonEncrypting), ChangeWaits, "encryption",
 		v1alpha1.ReasonEncryptionBlocked),
 	when(v1alpha1.ConditionBackupsHealthy, isFalse(), BackupsAtRisk, TopicBackups, v1alpha1.ReasonBackupsFailing),
-	when(v1alpha1.ConditionStartedEmpty, isTrue(), NotRestored, "earlier backups", v1alpha1.ReasonStartedEmpty),
 	when(v1alpha1.ConditionLogsBackedUp, isFalse(), BackupsAtRisk, "transaction logs", ReasonLogHeld),
 	when(v1alpha1.ConditionEncryptionKeysInSync, isFalse(), NoImpact, "encryption keys",
 		v1alpha1.ReasonCertificateMissing),

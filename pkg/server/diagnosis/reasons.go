@@ -20,7 +20,6 @@ const (
 	NoImpact      = reasons.NoImpact
 	ChangeWaits   = reasons.ChangeWaits
 	BackupsAtRisk = reasons.BackupsAtRisk
-	NotRestored   = reasons.NotRestored
 	ReplicaOut    = reasons.ReplicaOut
 	SpecRefused   = reasons.SpecRefused
 	Impaired      = reasons.Impaired

@@ -3,6 +3,8 @@ package backup_test
 import (
 	"encoding/json"
 	"fmt"
+	"net/http"
+	"net/http/httptest"
 	"strings"
 	"testing"
 	"time"
@@ -374,15 +376,18 @@ func TestPolicy_MistakesAreCaughtBeforeAnythingIsWritten(t *testing.T) {
 func TestCreateServer_WritesThePolicyAndNamesTheNextStep(t *testing.T) {
 	t.Parallel()
 	a := cluster(t, nil)
+	noStore := httptest.NewServer(http.NotFoundHandler())
+	t.Cleanup(noStore.Close)
+
 	run(t, a,
 		"create ag new --accept-eula --wait=false --backup-store s3://sql/prod --backup-secret keys "+
-			"--backup-exclude a:#b").want(t, exit.OK, "backup key new")
+			"--backup-exclude a:#b --backup-endpoint "+noStore.URL).want(t, exit.OK, "backup key new")
 
 	got, err := json.Marshal(a.Get(
 		"sqlserveravailabilitygroups", "prod", "new",
 	).Object["spec"].(map[string]any)["backup"])
-	if want := `{"excludedDatabases":["a:#b"],"store":{"s3":{"bucket":"sql","credentialsSecretRef":{"name":"keys"},"prefix":"prod"}}}`; err != nil ||
-		string(got) != want {
+	if want := `{"excludedDatabases":["a:#b"],"store":{"s3":{"bucket":"sql","credentialsSecretRef":{"name":"keys"},` +
+		`"endpoint":"` + noStore.URL + `","prefix":"prod"}}}`; err != nil || string(got) != want {
 		t.Errorf("got %s, %v", got, err)
 	}
 

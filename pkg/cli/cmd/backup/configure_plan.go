@@ -223,7 +223,7 @@ func describeSettings(policy v1alpha1.BackupSpec) []change.Line {
 		plan.Add("log", "every %s", humanize.Seconds(int64(policy.LogIntervalSeconds)))
 		plan.Add("keep", "%s", humanize.Count(int(policy.RetentionDays), "day"))
 		plan.Add("key", "%s", describeRecoveryKey(policy))
-		plan.Add("rebuild", "%s", cmp.Or(string(policy.IfArchiveExists), none))
+		plan.Add("rebuild", "%s", policy.IfArchiveExists)
 	}
 
 	plan.Add("exclude", "%s", cmp.Or(strings.Join(policy.ExcludedDatabases, ", "), none))

@@ -8,6 +8,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/yaml"
 
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/kube/cluster"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/terminal/iostreams"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/topics/backups"
@@ -53,7 +54,9 @@ func (o *options) warnOfUnscheduledKeep(object client.Object) {
 }
 
 func (o *options) warnOfUnknownExclusions() {
-	startsEmpty := o.settings.RestoreFrom == nil && !o.settings.Backup.LooksForArchive()
+	mayRebuild := o.settings.Backup.Effective().IfArchiveExists == v1alpha1.IfArchiveExistsRestore
+
+	startsEmpty := o.settings.RestoreFrom == nil && !mayRebuild
 	for _, warning := range o.policyFlags.DescribeUnknownExclusions(o.settings.Databases, startsEmpty) {
 		o.printWarning("%s", warning)
 	}

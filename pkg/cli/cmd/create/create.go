@@ -88,6 +88,7 @@ func (o *options) run(ctx context.Context, name string) error {
 		}
 
 		o.warnOfMissingPullSecrets(ctx, kube, object)
+		o.showEarlierBackups(ctx, kube)
 	}
 
 	if unused := server.DescribeUnusedResources(server.Of(object).ServerSpec(), ""); unused != "" && !o.quiet {

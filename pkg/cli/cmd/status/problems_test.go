@@ -49,7 +49,8 @@ var badReasons = map[string]string{
 		"ServerDoesNotStart InvalidSpec InvalidAnnotation " +
 		"ContainerConfigError VolumePending NameTaken PreviousPodEndNotProven CertificateFailed ControllerError " +
 		"ServerHindered VolumeLost PodRefused " +
-		"ObjectMissing ScaleDownNotConfirmed ReplicasReordered FilesOutsideVolumes VolumeOfAnotherServer",
+		"ObjectMissing ScaleDownNotConfirmed ReplicasReordered FilesOutsideVolumes VolumeOfAnotherServer " +
+		"VolumesRetained",
 	"Configured=True": "InvisibleCharacter",
 	"DatabasesJoined=False": "OnPrimaryOnly JoinNeedsConsent CopyInTheWay Removed Dropped HistoryUnknown " +
 		"OnAnotherReplica Stranded InitFailed",
@@ -71,7 +72,6 @@ var badReasons = map[string]string{
 	"RecoveryBlocked=True":       "AttemptsUsedUp VolumeLost VolumeDamaged",
 	"Restored=False": "ServerRestoreBlocked NewerArchive RestoreIncomplete StandbyBehind SourceSilent " +
 		"ArchiveExists ArchiveInUse SeveralArchives",
-	"StartedEmpty=True":  "StartedEmpty",
 	"RollingChange=True": "RolloutWaits ScalingWaits DrainWaits",
 	"ServerObjectsInSync=False": "LoginsDiffer SourceIncomplete ManagerLoginFailed ManagerOutdated JobsDiffer " +
 		"LoginChangeLost BackupJobsIdle CopyingFailed",
@@ -96,6 +96,7 @@ var notInBadReasons = map[string]string{
 		"RestoringServer SidecarsRunning SidecarsStarting " +
 		"RestoreSkipped NothingToRestore ServerRestored Standby CuttingOver " +
 		"SwitchingOver FailingOver NotChecked RestartScheduled Encrypting RebuildingReplica",
+	"only stored by release 0.8.0":    "StartedEmpty",
 	"of status.refusedStatements":     "StatementRefused",
 	"of a replica's message":          "CertificateRejected",
 	"of status.refusedRequests":       "APIRequestRefused",

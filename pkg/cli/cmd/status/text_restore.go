@@ -23,7 +23,9 @@ func (t *textPrinter) printRestore(restore *v1alpha1.ServerRestoreStatus) {
 	}
 
 	finishedLongAgo := restore.CompletedAt != nil && t.options.Now.Sub(restore.CompletedAt.Time) > restoreShownFor
-	if finishedLongAgo && t.options.Verbose == 0 {
+	isOrdinaryStart := restore.Reason == v1alpha1.ReasonNothingToRestore
+
+	if (finishedLongAgo || isOrdinaryStart) && t.options.Verbose == 0 {
 		return
 	}
 

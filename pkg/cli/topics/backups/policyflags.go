@@ -70,7 +70,8 @@ func (f *PolicyFlags) AddTo(cmd *cobra.Command) {
 	flags.StringVar(&f.keySecret, "backup-recovery-key-secret", "",
 		"Secret of your own with the recovery key in its entry \"key\"; by default the operator creates a key")
 	flags.StringVar(&f.ifArchiveExists, "backup-if-archive-exists", "",
-		"What a new server does if the store has backups of its namespace and name: Restore, Wait or StartEmpty")
+		"What a new server does if the store has backups of its namespace and name: "+
+			"Restore, StartEmpty or, by default, Wait")
 	flags.BoolVar(&f.encryptBackups, "encrypt-backups", false,
 		"Have SQL Server encrypt each backup, once the recovery key is saved; =false turns that off")
 	flags.StringSliceVar(&f.encryptedDatabases, "encrypt-databases", nil,

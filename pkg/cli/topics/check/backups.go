@@ -31,7 +31,6 @@ func (ch *Checker) checkBackups(ctx context.Context, s *section, server backups.
 	case v1alpha1.BackupManaged:
 		judgeManagedBackups(s, server, program)
 		judgeRestoreTests(s, server, program)
-		judgeRebuild(s, server, program)
 	case v1alpha1.BackupDiscardLog:
 		s.addNote(CodeLogDiscarded, "backups", "none: the backup mode is DiscardLog, so nothing can be restored",
 			setUpCommand)
@@ -110,17 +109,6 @@ func judgeRestoreTests(s *section, server backups.Server, program cmdline.Progra
 		s.addReportedOK(row, "proven "+humanize.RFC3339(tests.LastSuccess.CompletedAt.Time)+": "+
 			backups.Printable(tests.LastSuccess.Message))
 	}
-}
-
-// judgeRebuild adds a note if the server's manifest would start an empty server after the loss of the cluster.
-func judgeRebuild(s *section, server backups.Server, program cmdline.Program) {
-	if server.Spec.Backup.LooksForArchive() {
-		return
-	}
-
-	s.addNote(CodeRebuildStartsEmpty, "rebuild", "without its volumes, this manifest starts an empty server",
-		program.Command("backup configure", server.GetName(), "--backup-if-archive-exists",
-			string(v1alpha1.IfArchiveExistsRestore)))
 }
 
 // judgeIntegrity adds a row that says whether a restore test or DBCC CHECKDB has recently covered every database, and

@@ -40,8 +40,7 @@ func TestBackups_OfAServerWithAPolicy(t *testing.T) {
 
 	store := func(endpoint string) *v1alpha1.BackupSpec {
 		return &v1alpha1.BackupSpec{
-			Store:           &v1alpha1.StoreSpec{S3: &v1alpha1.S3StoreSpec{Bucket: "sql", Endpoint: endpoint}},
-			IfArchiveExists: v1alpha1.IfArchiveExistsRestore,
+			Store: &v1alpha1.StoreSpec{S3: &v1alpha1.S3StoreSpec{Bucket: "sql", Endpoint: endpoint}},
 		}
 	}
 	for name, c := range map[string]struct {
@@ -133,7 +132,7 @@ func TestHints_NameTheToolThatWouldUndoThem(t *testing.T) {
 		"kustomize.toolkit.fluxcd.io/namespace": "flux-system",
 	}}}
 	s := &section{}
-	judgeRebuild(s, backups.OfServer(managed), cmdline.Program{Name: "kubectl mssql"})
+	s.addNote(CodeLogDiscarded, "backups", "none", backups.SetUpCommand(cmdline.Program{Name: "kubectl mssql"}, "one"))
 	s.addNote(CodeUnchecked, "integrity", "unknown", "kubectl mssql backup test one")
 
 	rows := nameOwnerInHints(s.rows, managed)

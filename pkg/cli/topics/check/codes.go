@@ -48,11 +48,10 @@ const (
 	CodeNoAlerts      = "MSSQL5215"
 	CodeNoEviction    = "MSSQL5216"
 
-	CodeLogDiscarded       = "MSSQL5217"
-	CodeKeyNotSaved        = "MSSQL5218"
-	CodeStoreUnencrypted   = "MSSQL5219"
-	CodeUnchecked          = "MSSQL5220"
-	CodeRebuildStartsEmpty = "MSSQL5221"
+	CodeLogDiscarded     = "MSSQL5217"
+	CodeKeyNotSaved      = "MSSQL5218"
+	CodeStoreUnencrypted = "MSSQL5219"
+	CodeUnchecked        = "MSSQL5220"
 
 	CodeBeyondEdition = "MSSQL5230"
 	CodeAutoClose     = "MSSQL5231"

@@ -114,7 +114,7 @@ func RequireRequestAPI(
 // RequestAPIFor returns the version that an operator needs for all settings of a backup policy, or 0 for any.
 func RequestAPIFor(policy *v1alpha1.BackupSpec) int {
 	switch effective := policy.Effective(); {
-	case effective.IfArchiveExists != "" || effective.RecoveryKeySecretRef != nil:
+	case policy.Managed() && policy.IfArchiveExists != "", effective.RecoveryKeySecretRef != nil:
 		return manifests.RequestAPIRebuild
 	case effective.Keep != nil:
 		return manifests.RequestAPIKeep

@@ -79,7 +79,6 @@ func (f facts) healthReport() scope.BackupReport {
 		Status:   f.backupStatus(sums, findings, oldStatus.Backup),
 		Findings: f.diagnose(findings),
 	}
-	f.addStartedEmpty(&report)
 
 	isUnknown := condition.Status == metav1.ConditionUnknown
 	if isUnknown && oldCondition == nil && !f.backupsWanted() {

@@ -310,7 +310,6 @@ func (r *Reconciler) withArchive(
 	policy.EarlierArchives = current.Earlier
 	policy.Recreated = current.Recreated
 	policy.Origin = originOf(sc.Server)
-	policy.GivenUpArchive = sc.Resource.GetAnnotations()[v1alpha1.AnnotationConfirmEmptyStart]
 	policy.Sleeps = knownSleeps(sc.Server.Status(), deliveredPolicy, policy.Retention())
 
 	findings.Policy = &policy
