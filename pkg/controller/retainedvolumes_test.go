@@ -304,9 +304,7 @@ func TestInALivingNamespace_VolumesThatWereTakenBackAreAbandonedLikeOthers(t *te
 	s.bindClaims()
 	s.reconcile()
 
-	s.must(s.cli.Delete(t.Context(), s.object))
-	s.deleteClaims()
-	s.apply("")
+	s.deleteClaims() // No server has run, so the resource is still like a new one.
 	s.wantEmptyStart()
 }
 

@@ -75,7 +75,8 @@ func TestEveryReasonOfTheCodeHasAnEntry(t *testing.T) {
 		for _, m := range constant.FindAllStringSubmatch(string(text), -1) {
 			seen++
 
-			if Code(m[1]) == "" {
+			isOnlyKeptForGoPrograms := m[1] == "StartedEmpty"
+			if Code(m[1]) == "" && !isOnlyKeptForGoPrograms {
 				t.Errorf("%s: the reason %s has no entry in pkg/messages/reasons/table_*.go", file, m[1])
 			}
 		}

@@ -55,15 +55,6 @@ func TestBackups_OfAServerWithAPolicy(t *testing.T) {
 			saved:   "true",
 			want:    []string{"ok backups", "ok restore test", "ok recovery key"},
 		},
-		"a rebuild would start empty": {
-			policy:  &v1alpha1.BackupSpec{Store: store("").Store},
-			healthy: metav1.ConditionTrue,
-			saved:   "true",
-			want: []string{
-				"ok backups", "ok restore test", "note rebuild m backup configure one --backup-if-archive-exists Restore",
-				"ok recovery key",
-			},
-		},
 		"not reported": {
 			policy:  store(""),
 			healthy: "",

@@ -171,7 +171,10 @@ data:
 kind: Secret
 metadata:
   annotations:
-    kubectl-mssql.io/applied: 1d988b74ed26bbe0
+    argocd.argoproj.io/compare-options: IgnoreExtraneous
+    argocd.argoproj.io/sync-options: Prune=false,Delete=false
+    kubectl-mssql.io/applied: cf92814314f5000d
+    kustomize.toolkit.fluxcd.io/prune: disabled
   labels:
     app: shop
     app.kubernetes.io/component: availability-group
@@ -181,13 +184,6 @@ metadata:
     kubectl-mssql.io/ag: shop
   name: shop-ca
   namespace: sales
-  ownerReferences:
-  - apiVersion: kubectl-mssql.io/v1alpha1
-    blockOwnerDeletion: true
-    controller: true
-    kind: SQLServerAvailabilityGroup
-    name: shop
-    uid: 5f3c
 type: Opaque
 ---
 apiVersion: v1

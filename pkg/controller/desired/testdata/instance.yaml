@@ -155,7 +155,10 @@ data:
 kind: Secret
 metadata:
   annotations:
-    kubectl-mssql.io/applied: a974059c23d07371
+    argocd.argoproj.io/compare-options: IgnoreExtraneous
+    argocd.argoproj.io/sync-options: Prune=false,Delete=false
+    kubectl-mssql.io/applied: ed7a49816761c94a
+    kustomize.toolkit.fluxcd.io/prune: disabled
   labels:
     app: mssql-standalone
     app.kubernetes.io/component: instance
@@ -164,13 +167,6 @@ metadata:
     app.kubernetes.io/name: mssql
   name: mssql-standalone-ca
   namespace: default
-  ownerReferences:
-  - apiVersion: kubectl-mssql.io/v1alpha1
-    blockOwnerDeletion: true
-    controller: true
-    kind: SQLServerInstance
-    name: mssql-standalone
-    uid: 77aa
 type: Opaque
 ---
 apiVersion: v1
