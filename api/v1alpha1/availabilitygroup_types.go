@@ -305,7 +305,8 @@ type SQLServerAvailabilityGroupSpec struct {
 	Databases []DatabaseSpec `json:"databases,omitempty"`
 	// What happens to a database that was created on the primary and is not in the spec. Report: status names it.
 	// Join: the operator adds it to the group when it is online, open to all users, not read-only, in the FULL recovery
-	// model and ten minutes old. Default Report.
+	// model and ten minutes old. Default Join, for the databases that status.defaultJoin covers; on Standard edition,
+	// Report.
 	// +optional
 	UndeclaredDatabases UndeclaredDatabases `json:"undeclaredDatabases,omitempty"`
 	// Databases that belong on one server only: names, or beginnings of names followed by *. They are neither

@@ -58,6 +58,9 @@ type SQLServerInstanceStatus struct {
 	// +listType=map
 	// +listMapKey=name
 	Volumes []NamedVolumeStatus `json:"volumes,omitempty"`
+	// Copies that were restored to look at, and databases that a replacement has kept.
+	// +listType=atomic
+	InspectionCopies []string `json:"inspectionCopies,omitempty"`
 	// Databases that clients cannot open, the worst first, at most 50.
 	// +listType=atomic
 	UnavailableDatabases []UnavailableDatabase `json:"unavailableDatabases,omitempty"`

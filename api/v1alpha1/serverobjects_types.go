@@ -22,10 +22,10 @@ type ServerObjectsSpec struct {
 	// on the primary; Overwrite replaces these as well; Report only shows the differences.
 	// +kubebuilder:default=Sync
 	Logins ServerObjectsMode `json:"logins,omitempty"`
-	// Jobs of SQL Server Agent. Report shows those that are not the same on every replica. Sync copies them from the
-	// primary, runs them on the primary only, and leaves those that differed before alone until you change them there;
-	// Overwrite replaces these as well.
-	// +kubebuilder:default=Report
+	// Jobs of SQL Server Agent. Sync copies them from the primary, runs them on the primary only, and leaves those that
+	// differed before alone until you change them there; Overwrite replaces these as well; Report only shows the
+	// differences. Default Sync, which then also leaves alone a job that was already enabled on several replicas.
+	// +optional
 	Jobs ServerObjectsMode `json:"jobs,omitempty"`
 }
 

@@ -317,6 +317,9 @@ type OutsideDatabase struct {
 	// Whether a switchover waits or needs consent, because it would leave the database behind with its commits.
 	// +optional
 	BlocksSwitchover bool `json:"blocksSwitchover,omitempty"`
+	// Whether a Stranded database has only copies that cannot be opened, as after a DROP DATABASE on the primary.
+	// +optional
+	Leftover bool `json:"leftover,omitempty"`
 }
 
 // Observed state of the availability group, written by the operator.
@@ -384,6 +387,12 @@ type SQLServerAvailabilityGroupStatus struct {
 	// +listType=map
 	// +listMapKey=name
 	OutsideDatabases []OutsideDatabase `json:"outsideDatabases,omitempty"`
+	// Which databases join the group if spec.undeclaredDatabases is omitted.
+	DefaultJoin *DefaultJoinStatus `json:"defaultJoin,omitempty"`
+	// What exists only on one replica, and is lost with its volume. A replica without an entry has not responded yet.
+	// +listType=map
+	// +listMapKey=replica
+	Unreplicated []Unreplicated `json:"unreplicated,omitempty"`
 	// Databases that clients cannot open on the primary, the worst first, at most 50.
 	// +listType=atomic
 	UnavailableDatabases []UnavailableDatabase `json:"unavailableDatabases,omitempty"`
@@ -394,7 +403,7 @@ type SQLServerAvailabilityGroupStatus struct {
 	// +listType=atomic
 	RefusedRequests []RefusedRequest `json:"refusedRequests,omitempty"`
 	// Databases of the group that neither spec.databases nor an SQLServerDatabase declares, at most 50. They stay in the
-	// group. Empty with undeclaredDatabases Join.
+	// group. Empty unless undeclared databases are only reported.
 	// +listType=set
 	UndeclaredDatabases []string `json:"undeclaredDatabases,omitempty"`
 	// Logins that the operator dropped or replaced on a secondary in the last minutes. Each entry has an event.

@@ -44,6 +44,8 @@ const (
 	MsgLeaseNotEnabled       = 47116
 	MsgLeaseInvalid          = 47118
 	MsgLeaseShorter          = 47119
+	// MsgAgentStarting means that SQL Server Agent is starting, and refuses changes of jobs until then.
+	MsgAgentStarting = 14258
 	// MsgJobNotStarted means that the job is already running, or that SQL Server Agent is off.
 	MsgJobNotStarted   = 22022
 	MsgNotPrimary      = 41140

@@ -100,6 +100,8 @@ type ServerObjects struct {
 	// Jobs are the SQL Server Agent jobs that differ, at most fifty. JobCount is the number of all.
 	Jobs     []string `json:"jobs,omitempty"`
 	JobCount int      `json:"jobCount,omitempty"`
+	// Unique is nil on a primary, and up to release 0.8.0.
+	Unique *UniqueObjects `json:"unique,omitempty"`
 	// RunningJobs are jobs that have run for a minute or longer, at most fifty.
 	RunningJobs []string `json:"running,omitempty"`
 	// IdleBackupJobs are backup jobs, at most fifty, that are enabled on this primary alone and back up nothing,
@@ -113,6 +115,13 @@ type ServerObjects struct {
 	// Problem is why logins or jobs are not copied, or not all of them, and ProblemFor how long that has been so.
 	Problem    string        `json:"problem,omitempty"`
 	ProblemFor time.Duration `json:"problemFor,omitempty"`
+}
+
+// UniqueObjects are the jobs, logins and other server objects of a secondary that the primary lacks.
+type UniqueObjects struct {
+	// Names has at most fifty, each after its kind. Count is the number of all.
+	Names []string `json:"names,omitempty"`
+	Count int      `json:"count,omitempty"`
 }
 
 // LoginDifference is a login, job or message that lastingly differs from the primary's.

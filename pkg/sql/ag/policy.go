@@ -86,6 +86,8 @@ type Policy struct {
 	DatabasesWithObjects []string `json:"ownObjects,omitempty"`
 	// JoinUndeclared is true if databases that are not declared join the group too, except for IgnoredDatabases.
 	JoinUndeclared bool `json:"joinUndeclared,omitempty"`
+	// JoinCreatedAfter, unless it is zero, limits JoinUndeclared to the databases that were created later.
+	JoinCreatedAfter time.Time `json:"joinCreatedAfter,omitzero"`
 	// IgnoredDatabases are names, or prefixes followed by *.
 	IgnoredDatabases []string `json:"ignoredDatabases,omitempty"`
 	// KnownReplicas is what [Memory] must keep of Replicas.
