@@ -2457,8 +2457,7 @@ spec:
                 description: What happens to logins and jobs, which SQL Server does not copy with the databases.
                 properties:
                   jobs:
-                    default: Report
-                    description: Jobs of SQL Server Agent. Report shows those that are not the same on every replica. Sync copies them from the primary, runs them on the primary only, and leaves those that differed before alone until you change them there; Overwrite replaces these as well.
+                    description: Jobs of SQL Server Agent. Sync copies them from the primary, runs them on the primary only, and leaves those that differed before alone until you change them there; Overwrite replaces these as well; Report only shows the differences. Default Sync, which then also leaves alone a job that was already enabled on several replicas.
                     enum:
                     - Report
                     - Sync
@@ -3069,7 +3068,7 @@ spec:
                   type: object
                 type: array
               undeclaredDatabases:
-                description: 'What happens to a database that was created on the primary and is not in the spec. Report: status names it. Join: the operator adds it to the group when it is online, open to all users, not read-only, in the FULL recovery model and ten minutes old. Default Report.'
+                description: 'What happens to a database that was created on the primary and is not in the spec. Report: status names it. Join: the operator adds it to the group when it is online, open to all users, not read-only, in the FULL recovery model and ten minutes old. Default Join, for the databases that status.defaultJoin covers; on Standard edition, Report.'
                 enum:
                 - Report
                 - Join
@@ -3425,6 +3424,14 @@ spec:
                 x-kubernetes-list-map-keys:
                 - type
                 x-kubernetes-list-type: map
+              defaultJoin:
+                description: Which databases join the group if spec.undeclaredDatabases is omitted.
+                properties:
+                  createdAfter:
+                    description: Only databases that were created later join. It is the time of the operator's upgrade, for a group that is older than this default. If it is empty, all join.
+                    format: date-time
+                    type: string
+                type: object
               diagnosis:
                 description: What is wrong, and what to do. Absent if nothing is.
                 properties:
@@ -4254,6 +4261,9 @@ spec:
                   properties:
                     blocksSwitchover:
                       description: Whether a switchover waits or needs consent, because it would leave the database behind with its commits.
+                      type: boolean
+                    leftover:
+                      description: Whether a Stranded database has only copies that cannot be opened, as after a DROP DATABASE on the primary.
                       type: boolean
                     message:
                       description: What keeps its copy from a replica, and what to do about it.
@@ -5088,11 +5098,43 @@ spec:
                 type: array
                 x-kubernetes-list-type: atomic
               undeclaredDatabases:
-                description: Databases of the group that neither spec.databases nor an SQLServerDatabase declares, at most 50. They stay in the group. Empty with undeclaredDatabases Join.
+                description: Databases of the group that neither spec.databases nor an SQLServerDatabase declares, at most 50. They stay in the group. Empty unless undeclared databases are only reported.
                 items:
                   type: string
                 type: array
                 x-kubernetes-list-type: set
+              unreplicated:
+                description: What exists only on one replica, and is lost with its volume. A replica without an entry has not responded yet.
+                items:
+                  properties:
+                    databases:
+                      description: Its databases outside the group, at most 100, with ignored ones, restored copies and those that a replacement has kept.
+                      items:
+                        type: string
+                      type: array
+                      x-kubernetes-list-type: atomic
+                    moreDatabases:
+                      description: Number of databases that the list leaves out.
+                      type: integer
+                    objects:
+                      description: Its jobs, logins and other server objects that a new volume does not get from the primary, at most 100, in words for people.
+                      items:
+                        type: string
+                      type: array
+                      x-kubernetes-list-type: atomic
+                    objectsCompared:
+                      description: Whether its server objects were ever compared with those of another replica. If not, they are unknown.
+                      type: boolean
+                    replica:
+                      description: Name of the replica.
+                      type: string
+                  required:
+                  - replica
+                  type: object
+                type: array
+                x-kubernetes-list-map-keys:
+                - replica
+                x-kubernetes-list-type: map
               version:
                 description: Version of SQL Server on the primary.
                 type: string

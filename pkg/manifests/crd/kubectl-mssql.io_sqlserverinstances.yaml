@@ -3058,6 +3058,12 @@ spec:
                     description: Version of SQL Server in that image, if the check has read it.
                     type: string
                 type: object
+              inspectionCopies:
+                description: Copies that were restored to look at, and databases that a replacement has kept.
+                items:
+                  type: string
+                type: array
+                x-kubernetes-list-type: atomic
               integrity:
                 description: Databases without a recent integrity check.
                 properties:
