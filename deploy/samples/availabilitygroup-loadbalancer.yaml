@@ -21,8 +21,6 @@ spec:
     - name: orders
   mssqlConf:
     sqlagent.enabled: "true"
-  serverObjects:
-    jobs: Sync                            # the primary's jobs are copied to the other replicas
   serverSettings:
     max degree of parallelism: 2
     cost threshold for parallelism: 50

@@ -211,7 +211,7 @@ func TestChanges_LoginsAndJobsSurviveTenMoves(t *testing.T) {
 	defer e.dropGroup(t, top)
 
 	e.kubectl(t, "-n", namespace, "patch", "sqlag", top.group, "--type", "merge", "-p",
-		`{"spec":{"mssqlConf":{"sqlagent.enabled":"true"},"serverObjects":{"jobs":"Sync"}}}`).must(t, 0)
+		`{"spec":{"mssqlConf":{"sqlagent.enabled":"true"}}}`).must(t, 0)
 
 	restart := func() {
 		e.plugin(t, 9*time.Minute, "restart", top.group, "-n", namespace, "--yes", "--timeout", "8m").must(t, 0)

@@ -99,18 +99,16 @@ func loginEntries() []Entry {
 				"never copies: linked servers, users in master or msdb, procedures in master, or max degree of " +
 				"parallelism.",
 			Steps: []Step{
-				do("To copy jobs from the primary and run them only there, set spec.serverObjects.jobs to Sync",
-					kubectl("edit", atKind, atServer)),
 				do("If a replica lacks something that the operator does not copy, set it up there",
 					plugin("sql", atServer, "--replica", atReplica)),
+				do("If only that replica has a job that belongs on the primary, make it the primary. The other "+
+					"replicas then get a copy", plugin("failover", atServer, "--to", atReplica)),
 			},
 			Look: []string{"The condition ServerObjectsInSync of the group names the replica and what differs."},
 			Do: []string{
 				"If a job differed before the operator began to copy jobs, and the primary has the right version, " +
 					"set spec.serverObjects.jobs to Overwrite.",
-				"If only a secondary has the job, as after a failover, make that replica the primary. If " +
-					"spec.serverObjects.jobs is Sync, the other replicas then get a copy: kubectl mssql failover " +
-					"NAME --to REPLICA",
+				"If spec.serverObjects.jobs is Report, no job is copied. Set it to Sync.",
 				"If a replica does not need a job, drop it there with msdb.dbo.sp_delete_job.",
 			},
 			Meaning: Meaning{Standing: Warning, EndedBy: v1alpha1.WaitsForUser},
@@ -214,8 +212,8 @@ func loginEntries() []Entry {
 			Name:  "BackupJobsIdle",
 			Title: "Backup jobs make no backup",
 			Summary: "A SQL Server Agent job that should take backups takes none. The job backs up only on the " +
-				"group's preferred backup replica, which is a secondary. But with spec.serverObjects.jobs set to " +
-				"Sync, jobs are disabled on the secondaries, so the job never runs there.",
+				"group's preferred backup replica, which is a secondary. But the operator disables jobs on the " +
+				"secondaries, so the job never runs there.",
 			Steps: []Step{
 				do("Connect to the primary, and set the group's backup preference to PRIMARY",
 					plugin("sql", atServer)),

@@ -84,7 +84,7 @@ func PlanJobsOnSecondary(
 	record Record,
 	primaryJobs []ag.Job,
 ) (nextRecord Record, jobsToDisable []string) {
-	isGroupJob := identitySet(record.Known)
+	isGroupJob := identitySet(withoutRefs(record.Known, record.Own))
 	primaryByID := indexByIdentity(primaryJobs, Jobs.newRef)
 
 	nextRecord = record
@@ -127,10 +127,14 @@ func JobsForNextPrimary(jobs []ag.Job, record Record) []ag.Job {
 	return jobs
 }
 
-// JobsAsIfPrimary returns a copy of a secondary's jobs, in which exactly those are enabled that would run after a
-// promotion (record.Waiting). The real jobs do not show that, because a secondary keeps the group's jobs disabled.
+// JobsAsIfPrimary returns a copy of the group's jobs on a secondary, in which exactly those are enabled that would run
+// after a promotion (record.Waiting). The real jobs do not show that, because a secondary keeps them disabled.
+//
+// It leaves out the server's other jobs. A primary would recover them as disabled ones, so that they run nowhere.
 func JobsAsIfPrimary(jobs []ag.Job, record Record) []ag.Job {
-	jobs = slices.Clone(jobs)
+	isGroupJob := identitySet(withoutRefs(record.Known, record.Own))
+
+	jobs = slices.DeleteFunc(slices.Clone(jobs), func(job ag.Job) bool { return !isGroupJob[jobIdentity(job)] })
 	for i := range jobs {
 		jobs[i].Enabled = slices.Contains(record.JobsToEnable, jobs[i].Name)
 	}

@@ -88,6 +88,8 @@ type Record struct {
 	Notices []ag.LoginNotice `json:"notices,omitempty"`
 	// JobsToEnable are the jobs that are disabled here, and are enabled once this server is the primary.
 	JobsToEnable []string `json:"waiting,omitempty"`
+	// Own are the jobs that belong to this server, and stay enabled while it is a secondary (see jobs_own.go).
+	Own []Ref `json:"own,omitempty"`
 	// WasSecondary is true if the server was a secondary, and has not done the work of a new primary yet.
 	WasSecondary bool `json:"follows,omitempty"`
 }

@@ -27,12 +27,17 @@ type ObjectList[T any] struct {
 	LeftAlone []Ref `json:"left,omitempty"`
 	Changed   []Ref `json:"changed,omitempty"`
 	Touched   []Ref `json:"touched,omitempty"`
+	Own       []Ref `json:"own,omitempty"`
+	// CopyingHasBegun is also false in the list of a release up to 0.8.0.
+	CopyingHasBegun bool `json:"begun,omitempty"`
 }
 
-// IsZero reports whether the list is empty and not marked complete, as before the first reading of the server. The JSON
+// IsZero reports whether the list is empty and has no mark, as before the first reading of the server. The JSON
 // of a [List] then omits it. Changed does not count, because it only marks entries of Objects.
 func (l ObjectList[T]) IsZero() bool {
-	return !l.Complete && len(l.Objects) == 0 && len(l.Dropped) == 0 && len(l.LeftAlone) == 0
+	isEmpty := len(l.Objects) == 0 && len(l.Dropped) == 0 && len(l.LeftAlone) == 0
+
+	return isEmpty && !l.Complete && !l.CopyingHasBegun
 }
 
 // newRef returns the reference by which all servers recognize a job or a message. Such an object has no SID, so its
@@ -70,6 +75,9 @@ func (k ObjectKind[T]) ListForPeers(record Record, objects []T) ObjectList[T] {
 		LeftAlone: record.LeftAlone,
 		Changed:   record.Changed,
 		Touched:   record.Touched,
+		Own:       record.Own,
+
+		CopyingHasBegun: record.CopyingHasBegun,
 	}
 }
 
@@ -120,7 +128,9 @@ func (k ObjectKind[T]) Plan(
 	localByID := indexByIdentity(localObjects, k.newRef)
 	wantedByID := indexByIdentity(primaryList.Objects, k.newRef)
 	wasLeftAlone := identitySet(slices.Concat(record.LeftAlone, primaryList.LeftAlone))
-	isKnown := identitySet(record.Known)
+	isKnown := identitySet(withoutRefs(record.Known, record.Own))
+	isOwn := identitySet(record.Own)
+	isPrimarysOwn := identitySet(primaryList.Own)
 	wasDropped := identitySet(primaryList.Dropped)
 	wasChanged := identitySet(primaryList.Changed)
 
@@ -133,6 +143,12 @@ func (k ObjectKind[T]) Plan(
 	mustLeaveAlone := func(id string) bool {
 		differedBeforeRecord := !record.CopyingHasBegun || wasLeftAlone[id]
 		return mode == Report || (mode == Sync && differedBeforeRecord && !wasChanged[id])
+	}
+
+	// An object stays this server's own unless the primary has taken it over, as an enabled copy.
+	staysOwn := func(id string, onPrimary T) bool {
+		isTakenOver := k.IsEnabled(onPrimary) && !isPrimarysOwn[id] && !wasLeftAlone[id]
+		return isOwn[id] && !wasChanged[id] && !isTakenOver
 	}
 
 	next = record
@@ -149,12 +165,18 @@ func (k ObjectKind[T]) Plan(
 			differingParts = k.Differences(existing, want)
 		}
 
-		switch {
-		case len(differingParts) > 0 && mustLeaveAlone(ref.identity()):
+		if staysOwn(ref.identity(), want) || (len(differingParts) > 0 && mustLeaveAlone(ref.identity())) {
 			next.LeftAlone = append(next.LeftAlone, ref)
-			addDifference(ref.Name, "has other "+strings.Join(differingParts, ", "))
+			if len(differingParts) > 0 {
+				addDifference(ref.Name, "has other "+strings.Join(differingParts, ", "))
+			}
 
 			continue
+		}
+
+		next.Own = withoutRefs(next.Own, []Ref{ref})
+
+		switch {
 		case !exists && mode == Report:
 			addDifference(ref.Name, "is missing")
 		case !exists:

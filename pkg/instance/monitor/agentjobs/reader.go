@@ -127,8 +127,9 @@ func (r *Reader) describeReplica() replicaRole {
 		return replicaRole{isPrimary: true, runsOnlyAsPrimary: true}
 	}
 
-	mode := objectsync.Mode(cfg.ServerObjects.Jobs)
-	areJobsCopied := mode == objectsync.Sync || mode == objectsync.Overwrite
+	// A server's own jobs also run while it is a secondary.
+	record := r.server.Objects.Get().Jobs
+	areJobsCopied := objectsync.Mode(cfg.ServerObjects.Jobs) != objectsync.Report && len(record.Own) == 0
 	facts := r.server.View.Snapshot()
 	now := r.server.Clock.Now()
 

@@ -58,11 +58,25 @@ type jobCopies struct {
 	primaryJobsDisabled bool
 	// primaryJobs holds the primary's jobs as this secondary last received them.
 	primaryJobs []ag.Job
+	// delayedCopies are the primary's jobs that this server lacks only because its SQL Server Agent was starting.
+	delayedCopies []ag.Job
+	// unique names the jobs, messages and uncopied objects of this secondary that the primary lacks.
+	unique []string
 }
 
-// jobMode returns the configured mode for jobs that differ from the primary's. The default is Report.
+// jobMode returns the configured mode for jobs that differ from the primary's. The default is Sync.
+//
+// The operator does not write that default into the configuration. A running instance manager of release 0.8.0 would
+// follow it, and disable the jobs that are enabled on several replicas.
 func (jc *jobCopier) jobMode() objectsync.Mode {
-	return cmp.Or(objectsync.Mode(jc.CurrentConfig().ServerObjects.Jobs), objectsync.Report)
+	return cmp.Or(objectsync.Mode(jc.CurrentConfig().ServerObjects.Jobs), objectsync.Sync)
+}
+
+// withOwnJobs returns the record of jobs with the jobs that belong to this server.
+func (jc *jobCopier) withOwnJobs(record objectsync.Record, localJobs []ag.Job) objectsync.Record {
+	isDefault := jc.CurrentConfig().ServerObjects.Jobs == ""
+
+	return objectsync.WithOwnJobs(record, localJobs, isDefault)
 }
 
 // jobRecords returns the stored records of jobs and messages, or empty ones if they belong to another resource.
@@ -112,17 +126,21 @@ func (jc *jobCopier) addPrimaryJobsToList(
 	hasJobsToEnable := jobRecord.WasSecondary && len(jobRecord.JobsToEnable) > 0
 	isStale := !state.hasReading || now-state.readAt >= jobsInterval
 	if forceRead || hasJobsToEnable || isStale {
+		var problem error
+		if !reading.IsFinal {
+			problem = jc.createDelayedCopies(ctx, conn)
+		}
+
 		localJobs, err := readJobs(ctx, conn)
 		if err != nil {
 			state.hasFailedReading = true
 			return err
 		}
 
-		var problem error
 		reading.FirstSinceStart = !state.hasReading || jc.mayHaveLostJobsToRestore(ctx, conn, localJobs.jobs)
 
 		jobRecord = updateNamedRecord(
-			jc, objectsync.Jobs, jc.jobMode(), jobRecord, reading,
+			jc, objectsync.Jobs, jc.jobMode(), jc.withOwnJobs(jobRecord, localJobs.jobs), reading,
 			objectsync.JobsForNextPrimary(state.lastReading.jobs, jobRecord),
 			objectsync.JobsForNextPrimary(localJobs.jobs, jobRecord),
 		)
@@ -134,9 +152,8 @@ func (jc *jobCopier) addPrimaryJobsToList(
 		mayLackJobs := jobRecord.CopyingHasBegun && !jobRecord.Complete
 		mayLackMessages := messageRecord.CopyingHasBegun && !messageRecord.Complete
 		if mayLackJobs || mayLackMessages {
-			localJobs, jobRecord, messageRecord, problem = jc.recoverJobs(
-				ctx, conn, localJobs, jobRecord, messageRecord,
-			)
+			localJobs, jobRecord, messageRecord, err = jc.recoverJobs(ctx, conn, localJobs, jobRecord, messageRecord)
+			problem = errors.Join(problem, err)
 		}
 
 		switch {
@@ -319,13 +336,18 @@ func (jc *jobCopier) followJobs(
 		return nil, nil, err
 	}
 
+	primaryJobs, jobRecord, err := jc.prepareToFollow(ctx, conn, primaryList, &localJobs, jobRecord)
+	if err != nil {
+		return nil, nil, err
+	}
+
 	// Plan the changes, and save the records before the server is changed.
 	messageChanges, messageDiffs, messageRecord := objectsync.Messages.Plan(
 		primaryList.Messages, primaryList.Epoch, localJobs.messages, messageRecord, jc.LoginMode(),
 	)
 
 	jobChanges, unresolvedJobs, jobRecord := objectsync.Jobs.Plan(
-		primaryList.Jobs, primaryList.Epoch, localJobs.jobs, jobRecord, jc.jobMode(),
+		primaryJobs, primaryList.Epoch, localJobs.jobs, jobRecord, jc.jobMode(),
 	)
 	jobRecord.WasSecondary = true
 	if err := jc.saveJobRecords(jobRecord, messageRecord); err != nil {
@@ -342,8 +364,14 @@ func (jc *jobCopier) followJobs(
 		}
 	}
 
+	jc.state.delayedCopies = nil
+
 	for _, change := range jobChanges {
 		if err := writeJob(ctx, conn, change, logins); err != nil {
+			if change.Old == nil && mssql.AsError(err).Has(ag.MsgAgentStarting) {
+				jc.state.delayedCopies = append(jc.state.delayedCopies, *change.New)
+			}
+
 			unresolvedJobs = append(unresolvedJobs, ag.LoginDifference{
 				Login: cmp.Or(change.New, change.Old).Name,
 				What:  "cannot be copied: " + err.Error(),
@@ -361,7 +389,7 @@ func (jc *jobCopier) followJobs(
 	jc.state.readAt = jc.Clock.Now().Mono
 
 	// Disable the jobs that must run only on the primary, except in Report mode.
-	jobRecord.Complete = jobRecord.CopyingHasBegun && primaryList.Jobs.Complete
+	jobRecord.Complete = jobRecord.CopyingHasBegun && primaryJobs.Complete
 	messageRecord.Complete = messageRecord.CopyingHasBegun && primaryList.Messages.Complete
 	if jc.jobMode() == objectsync.Report {
 		err = jc.saveJobRecords(jobRecord, messageRecord)
@@ -381,9 +409,69 @@ func (jc *jobCopier) followJobs(
 		jobDiffs = append(jobDiffs, difference.Login+" "+difference.What)
 	}
 
-	jobDiffs = append(jobDiffs, jc.compareUncopied(ctx, conn, primaryList, localJobs)...)
+	uncopiedDiffs, uniqueUncopied := jc.compareUncopied(ctx, conn, primaryList, localJobs)
+	jc.state.unique = slices.Concat(
+		objectsync.Jobs.Unique("job ", localJobs.jobs, primaryJobs.Objects),
+		objectsync.Messages.Unique("", localJobs.messages, primaryList.Messages.Objects),
+		uniqueUncopied,
+	)
 
-	return messageDiffs, jobDiffs, err
+	return messageDiffs, append(jobDiffs, uncopiedDiffs...), err
+}
+
+// prepareToFollow returns the primary's jobs and this secondary's record as the plan needs them. If the primary copies
+// no jobs, it also enables again the jobs that have run here and that the primary lacks.
+func (jc *jobCopier) prepareToFollow(
+	ctx context.Context,
+	conn mssql.Conn,
+	primaryList objectsync.List,
+	localJobs *serverJobs,
+	record objectsync.Record,
+) (objectsync.ObjectList[ag.Job], objectsync.Record, error) {
+	record = jc.withOwnJobs(record, localJobs.jobs)
+	if jc.CurrentConfig().ServerObjects.Jobs != "" { // Every release follows a mode that the spec names.
+		return primaryList.Jobs, record, nil
+	}
+
+	primaryJobs, record, takenBack := objectsync.FollowPassivePrimary(primaryList, record)
+	_, err := enableJobs(ctx, conn, localJobs, takenBack)
+
+	return primaryJobs, record, err
+}
+
+// createDelayedCopies gives a new primary the jobs of the last one that its SQL Server Agent has refused while it was
+// starting, as is likely in a rollout. Those that it still refuses are left for the next reading.
+func (jc *jobCopier) createDelayedCopies(ctx context.Context, conn mssql.Conn) error {
+	state := &jc.state
+	if len(state.delayedCopies) == 0 {
+		return nil
+	}
+
+	server, err := readLogins(ctx, conn)
+	if err != nil {
+		return err
+	}
+
+	for len(state.delayedCopies) > 0 {
+		job := state.delayedCopies[0]
+
+		err := writeJob(ctx, conn, objectsync.Change[ag.Job]{New: &job}, server.Logins)
+		if err == nil && job.Enabled {
+			err = enableJob(ctx, conn, job)
+		}
+
+		if mssql.AsError(err).Has(ag.MsgAgentStarting) {
+			return fmt.Errorf("create job %s of the last primary: %w", job.Name, err)
+		}
+
+		if err != nil {
+			jc.Log.Warn("Job could not be brought back", "job", job.Name, "err", err.Error())
+		}
+
+		state.delayedCopies = state.delayedCopies[1:]
+	}
+
+	return nil
 }
 
 // findLostChanges names the jobs and messages whose last changes on this server, as the primary, the present primary
@@ -406,33 +494,30 @@ func (jc *jobCopier) findLostChanges(
 }
 
 // compareUncopied describes how this server differs from the primary in the objects that are not copied, such as those
-// in master that jobs use.
+// in master that jobs use. unique names those that the primary lacks.
 func (jc *jobCopier) compareUncopied(
 	ctx context.Context,
 	conn mssql.Conn,
 	primaryList objectsync.List,
 	localJobs serverJobs,
-) (differences []string) {
+) (differences, unique []string) {
 	missingObjects := objectsync.MissingFrom(primaryList.Master, localJobs.masterObjects)
 	// at that limit, the local list may be incomplete
 	if len(missingObjects) > 0 && len(localJobs.masterObjects) < tsql.MaxInMaster {
 		differences = append(differences, "master lacks "+objectsync.JoinNames(missingObjects)+", which jobs use")
 	}
 
-	if len(primaryList.Uncopied) == 0 && !primaryList.Inventory.Known {
-		return differences
-	}
-
 	localObjects, err := readUncopied(ctx, conn, localJobs.masterObjects)
 	jc.LogOnce("objects that are not copied", err)
 
 	if err != nil {
-		return differences
+		return differences, []string{"perhaps linked servers and other objects, which cannot be read"}
 	}
 
 	onPrimary := objectsync.Uncopied{Names: primaryList.Uncopied, Inventory: primaryList.Inventory}
 
-	return append(differences, localObjects.Differences(onPrimary, primaryList.Master)...)
+	return append(differences, localObjects.Differences(onPrimary, primaryList.Master)...),
+		localObjects.Unique(onPrimary)
 }
 
 // writeMessage adds or replaces a user-defined message, or drops it if the change has no new version.

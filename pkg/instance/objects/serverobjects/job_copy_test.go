@@ -22,9 +22,15 @@ import (
 func startJobGroup(t *testing.T) *loginGroup {
 	t.Helper()
 
+	return startGroupWithJobMode(t, objectsync.Sync)
+}
+
+func startGroupWithJobMode(t *testing.T, mode objectsync.Mode) *loginGroup {
+	t.Helper()
+
 	g := startLoginGroup(t, func(c *simserver.Config) { c.Engine.Agent = true })
 	for _, m := range g.managers {
-		m.Config.ServerObjects.Jobs = string(objectsync.Sync)
+		m.Config.ServerObjects.Jobs = string(mode)
 	}
 
 	return g

@@ -257,6 +257,7 @@ func (cp *Copier) recordStatus(
 	complete bool,
 	differences []ag.LoginDifference,
 	jobDifferences []string,
+	unique *ag.UniqueObjects,
 ) {
 	now := cp.Clock.Now().Mono
 	cp.logins.withLock(func(l *loginCopies) {
@@ -267,6 +268,7 @@ func (cp *Copier) recordStatus(
 			DifferenceCount: len(differences),
 			Jobs:            jobDifferences[:min(len(jobDifferences), maxStatusEntries)],
 			JobCount:        len(jobDifferences),
+			Unique:          unique,
 		}
 		l.statusAt = now
 	})

@@ -213,7 +213,12 @@ func (cp *Copier) finishComparison(
 
 	cp.publishList(ownList)
 	cp.RecordSASecretIfApplied(server.Logins)
-	cp.recordStatus(len(knownLogins), record.Complete, append(differences, messageDifferences...), jobDifferences)
+
+	unique := slices.Concat(
+		cp.jobs.state.unique, objectsync.UniqueLogins(cp.logins.previousLogins, primaryList.Logins, record),
+	)
+	cp.recordStatus(len(knownLogins), record.Complete, append(differences, messageDifferences...), jobDifferences,
+		&ag.UniqueObjects{Names: unique[:min(len(unique), maxStatusEntries)], Count: len(unique)})
 	cp.logins.withLock(func(l *loginCopies) { l.comparedSinceStart = true })
 
 	return nil

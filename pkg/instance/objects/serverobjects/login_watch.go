@@ -48,15 +48,15 @@ func (cp *Copier) publishAsPrimary(
 	}
 
 	list := cp.logins.published
-	cp.recordStatus(len(list.Logins), list.Complete, nil, nil)
+	cp.recordStatus(len(list.Logins), list.Complete, nil, nil, nil)
 	cp.logins.withLock(func(l *loginCopies) {
 		l.status.RunningJobs = cp.jobs.state.lastReading.longRunning[:min(
 			len(cp.jobs.state.lastReading.longRunning), maxStatusEntries,
 		)]
 		if cp.jobs.jobMode() != objectsync.Report {
-			l.status.IdleBackupJobs = cp.jobs.state.lastReading.idleBackupJobs[:min(
-				len(cp.jobs.state.lastReading.idleBackupJobs), maxStatusEntries,
-			)]
+			jobRecord, _ := cp.jobs.jobRecords()
+			idle := objectsync.WithoutOwnJobs(cp.jobs.state.lastReading.idleBackupJobs, jobRecord)
+			l.status.IdleBackupJobs = idle[:min(len(idle), maxStatusEntries)]
 		}
 	})
 
