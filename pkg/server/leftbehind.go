@@ -1,6 +1,8 @@
 package server
 
 import (
+	"cmp"
+
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
@@ -40,6 +42,25 @@ func DatabasesBlockingSwitchover(group *v1alpha1.SQLServerAvailabilityGroup) (na
 	}
 
 	return names
+}
+
+// FirstStranded returns a database that only secondaries have, or nil. One that was left behind by a change of the
+// primary comes before the leftovers of a dropped one.
+func FirstStranded(group *v1alpha1.SQLServerAvailabilityGroup) (first *v1alpha1.OutsideDatabase) {
+	for i := range group.Status.OutsideDatabases {
+		database := &group.Status.OutsideDatabases[i]
+		if database.Reason != v1alpha1.ReasonStranded || len(database.Replicas) == 0 {
+			continue
+		}
+
+		if !database.Leftover {
+			return database
+		}
+
+		first = cmp.Or(first, database)
+	}
+
+	return first
 }
 
 // TakeoverCost completes the phrase "can take over" for a replica that has every commit of the group's databases.

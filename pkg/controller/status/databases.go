@@ -72,6 +72,19 @@ func outsideDatabases(f GroupFacts) (outside []v1alpha1.OutsideDatabase, total i
 	return outside, total, true
 }
 
+// defaultJoin returns status.defaultJoin, which is set once. A group that exists before that keeps its present
+// databases outside, so that an upgrade of the operator seeds none.
+func (f GroupFacts) defaultJoin() *v1alpha1.DefaultJoinStatus {
+	switch stored := f.Group.Status.DefaultJoin; {
+	case stored != nil || !f.Scope.Stores("status.defaultJoin"):
+		return stored.DeepCopy()
+	case f.Initialized():
+		return &v1alpha1.DefaultJoinStatus{CreatedAfter: new(metav1.NewTime(f.Now).Rfc3339Copy())}
+	}
+
+	return &v1alpha1.DefaultJoinStatus{}
+}
+
 // explainOutsideDatabase returns the status entry that says why a database of the primary is not on every replica. The
 // second result is false if the database is in the group, and every connected replica has it.
 func explainOutsideDatabase(
@@ -86,7 +99,7 @@ func explainOutsideDatabase(
 		entry.Message = "it is being restored"
 	case !db.InGroup && slices.Contains(primary.Manager.RemovedDatabases, db.Name):
 		entry.Reason = v1alpha1.ReasonRemoved
-	case slices.Contains(undeclaredDatabases, db) && !objectsync.JoinsUndeclared(f.Report.Policy, db):
+	case slices.Contains(undeclaredDatabases, db) && !objectsync.JoinsUndeclared(f.Report.Policy, db, primary.Local.At):
 		entry.Reason = v1alpha1.ReasonOnPrimaryOnly
 	case !db.InGroup, isMissingOnConnectedReplica(f, db.Name):
 		// The database is joining. Say so if that is blocked on a replica.

@@ -5,12 +5,17 @@ import (
 	"strings"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objectsync"
 )
 
 // stray is a database outside the group on a replica that is not the primary.
-type stray struct{ database, replica string }
+type stray struct {
+	database, replica string
+	// isLeftover is true for a copy that cannot be opened, and so was not in use on that replica.
+	isLeftover bool
+}
 
 type strays []stray
 
@@ -20,9 +25,9 @@ type strays []stray
 func strayDatabases(f GroupFacts) strays {
 	var found strays
 
-	add := func(database, replica string) {
-		if !ag.NameList(f.Report.Policy.IgnoredDatabases).Matches(database) {
-			found = append(found, stray{database: database, replica: replica})
+	add := func(entry stray) {
+		if !ag.NameList(f.Report.Policy.IgnoredDatabases).Matches(entry.database) {
+			found = append(found, entry)
 		}
 	}
 	for _, replica := range f.Report.Snapshot.Replicas {
@@ -31,20 +36,39 @@ func strayDatabases(f GroupFacts) strays {
 			continue
 		case replica.Local.Reach == ag.ReachOK:
 			for _, db := range replica.Local.UserDatabases {
-				if !db.InGroup && !replica.Manager.Restores.Has(db.Name) {
-					add(db.Name, replica.Name)
+				if !db.InGroup && !belongsToRestore(f, &replica, db.Name) {
+					add(stray{database: db.Name, replica: replica.Name, isLeftover: db.State == ag.DatabaseRestoring})
 				}
 			}
 		default:
 			for _, db := range f.Group.Status.OutsideDatabases {
 				if slices.Contains(db.Replicas, replica.Name) {
-					add(db.Name, replica.Name)
+					add(stray{database: db.Name, replica: replica.Name, isLeftover: db.Leftover})
 				}
 			}
 		}
 	}
 
-	return found
+	// Advice names the first replica of a database, so a copy that can be opened comes first.
+	isLeftover := func(entry stray) bool { return entry.isLeftover }
+	isUsable := func(entry stray) bool { return !entry.isLeftover }
+
+	return append(slices.DeleteFunc(slices.Clone(found), isLeftover), slices.DeleteFunc(found, isUsable)...)
+}
+
+// belongsToRestore reports whether a replica's database is a restored copy, or was kept by a replacement. Only the
+// instance manager knows that. While it does not respond, that is assumed of a known database that was not stranded.
+func belongsToRestore(f GroupFacts, replica *ag.Replica, database string) bool {
+	entry := server.UnreplicatedOn(f.Group, replica.Name)
+	if replica.Manager.Reach == ag.ReachOK || entry == nil {
+		return replica.Manager.Restores.Has(database)
+	}
+
+	wasMissed := slices.ContainsFunc(f.Group.Status.OutsideDatabases, func(db v1alpha1.OutsideDatabase) bool {
+		return strings.EqualFold(db.Name, database)
+	})
+
+	return slices.Contains(entry.Databases, database) && !wasMissed
 }
 
 // replicasWith returns the secondaries on which a database of that name exists outside the group.
@@ -57,6 +81,13 @@ func (s strays) replicasWith(database string) []string {
 	}
 
 	return replicas
+}
+
+// areLeftovers reports whether no secondary has a copy of the database that can be opened.
+func (s strays) areLeftovers(database string) bool {
+	return !slices.ContainsFunc(s, func(entry stray) bool {
+		return strings.EqualFold(entry.database, database) && !entry.isLeftover
+	})
 }
 
 // databasesMissingOnPrimary returns the databases that the primary should have but lacks, sorted by name. Either a
@@ -82,6 +113,7 @@ func databasesMissingOnPrimary(f GroupFacts, primary *ag.Replica, onSecondaries 
 			Reason:   v1alpha1.ReasonStranded,
 			Replicas: replicas,
 			Message:  "outside the group on " + strings.Join(replicas, ", "),
+			Leftover: onSecondaries.areLeftovers(found.database),
 		})
 	}
 

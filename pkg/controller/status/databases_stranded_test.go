@@ -6,6 +6,8 @@ import (
 	"testing"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/server/diagnosis"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
@@ -89,4 +91,44 @@ func TestDatabasesJoined_NamesADeclaredDatabaseThatIsGone(t *testing.T) {
 	f.Report.Policy.DatabasesWithObjects = nil
 	primary.Local.UserDatabases = nil
 	wantJoined(t, f, "after its object was deleted", v1alpha1.ReasonAsExpected, "")
+}
+
+func TestStranded_IsTheFirstLineOnlyIfApplicationsMissTheDatabase(t *testing.T) {
+	t.Parallel()
+
+	online := []ag.UserDatabase{{Name: "crm", State: ag.DatabaseOnline}}
+	restoring := []ag.UserDatabase{{Name: "crm", State: ag.DatabaseRestoring}}
+
+	for name, c := range map[string]struct {
+		databases       []ag.UserDatabase
+		ignored, copies []string
+		isMissed        bool
+	}{
+		"left behind":      {databases: online, isMissed: true},
+		"dropped":          {databases: restoring},
+		"ignored":          {databases: online, ignored: []string{"crm"}},
+		"kept or restored": {databases: online, copies: []string{"crm"}},
+	} {
+		f := healthyGroupFacts()
+		f.Report.Policy.IgnoredDatabases = c.ignored
+		replicas := f.Report.Snapshot.Replicas
+
+		if c.isMissed {
+			replicas[1].Local.UserDatabases = restoring
+		}
+
+		replicas[2].Local.UserDatabases = c.databases
+		replicas[2].Manager = ag.ManagerStatus{Reach: ag.ReachOK, Restores: ag.Restores{InspectionCopies: c.copies}}
+		f.Group.Status = statusOf(f)
+
+		replicas[2].Manager = ag.ManagerStatus{Reach: ag.ReachTimeout} // The verdict outlasts its silence.
+		f.Group.Status = statusOf(f)
+
+		got := diagnosis.Of(server.Of(f.Group))
+		if isMissed := got.WritesToSome() == diagnosis.WritesDownTo([]string{"crm"}); isMissed != c.isMissed {
+			t.Errorf("%s: the verdict is %q", name, got.Verdict())
+		} else if isMissed && !strings.Contains(got.Causes[0].Steps[0].Command, "failover shop --to shop-2") {
+			t.Errorf("%s: the steps are %+v", name, got.Causes[0].Steps)
+		}
+	}
 }

@@ -28,6 +28,7 @@ func fillGroupStatus(f GroupFacts, status *v1alpha1.SQLServerAvailabilityGroupSt
 	status.ReadyReplicas = readyReplicasText(f)
 	fillImage(f.Scope, &status.Image)
 	status.GroupDatabases = f.groupDatabases()
+	status.DefaultJoin = f.defaultJoin()
 	fillOutages(f, status)
 
 	if f.Report != nil {
@@ -95,6 +96,7 @@ func fillFromEngineReport(f GroupFacts, status *v1alpha1.SQLServerAvailabilityGr
 		status.UndeclaredDatabases = undeclared[:min(len(undeclared), maxOutsideDatabases)]
 	}
 
+	status.Unreplicated = unreplicated(f)
 	status.LoginNotices = events.LoginNotices(status.LoginNotices, f.Report.Snapshot, f.Now)
 	fillPrimary(f, status)
 	status.RunningJobs = events.RunningJobs(status.RunningJobs, f.Report.Snapshot, status.PrimaryReplica)

@@ -3,6 +3,7 @@ package status
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"time"
 
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -68,6 +69,10 @@ func (f InstanceFacts) Fill(status *v1alpha1.SQLServerInstanceStatus) {
 	verdicts = restore.overrideVerdicts(verdicts)
 	setConditions(&status.Conditions, &status.Diagnosis, f.Instance.Generation, f.Now, verdicts)
 	setCutoverUnfinished(f.Scope, f.Instance, &status.Conditions, f.Now)
+
+	if f.Manager.Reach == ag.ReachOK && f.Scope.Stores("status.inspectionCopies") {
+		status.InspectionCopies = slices.Clone(f.Manager.Restores.InspectionCopies)
+	}
 
 	status.Backup = f.Backups.Status.DeepCopy()
 	reportBackupFindings(&status.Diagnosis, f.Backups)

@@ -341,7 +341,8 @@ func replicaEntries() []Entry {
 			Do: []string{
 				"A group on Standard edition holds one database, and refuses a second one. Move the second database " +
 					"to a group of its own: kubectl mssql explain OneDatabaseOnly",
-				"To add such databases automatically, set spec.undeclaredDatabases to Join.",
+				"A new database joins by itself after ten minutes, if it is online, writable, open to all users and " +
+					"in FULL recovery, unless spec.undeclaredDatabases is Report or the edition is Standard.",
 				"To switch over and leave the database behind: kubectl mssql failover NAME --without DATABASE",
 			},
 			Meaning: Meaning{

@@ -126,6 +126,14 @@ func (s conditionSource) findings(view server.View) []Finding {
 			finding.explains = []string{v1alpha1.ReasonServiceLeadsElsewhere}
 		}
 
+		// Applications miss a database that a failover has left behind, but not one that a person has dropped.
+		if finding.Reason == v1alpha1.ReasonStranded && view.Group != nil {
+			if database := server.FirstStranded(view.Group); database != nil && !database.Leftover {
+				finding.Impact = DatabaseDown
+				finding.Database = database.Name
+			}
+		}
+
 		switch s.condition {
 		case v1alpha1.ConditionDegraded:
 			finding.role = summary

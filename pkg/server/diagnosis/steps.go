@@ -170,27 +170,24 @@ func stepsToEndDrain(view server.View) (steps []advice.Step) {
 
 // stepsForStrandedDatabase returns the ways to get back the first database that only secondaries have.
 func stepsForStrandedDatabase(view server.View) []advice.Step {
-	for _, database := range view.Group.Status.OutsideDatabases {
-		if database.Reason != v1alpha1.ReasonStranded || len(database.Replicas) == 0 {
-			continue
-		}
-
-		commands, places := commandsFor(view), placesOf(view)
-		places.Database, places.Replica = database.Name, database.Replicas[0]
-
-		// The row begins with the failover, and only a primary can recover the copy.
-		steps := slices.Insert(reasons.Of(database.Reason).StepsAt(places), 1,
-			advice.Then("If the copy cannot be opened (Msg 927 or 983), recover it",
-				commands.Query("", tsql.RecoverManually(database.Name))))
-		if view.ServerSpec().Backup.Managed() {
-			steps = append(steps, advice.Do("If it was dropped, restore it from the backups, which can lack its "+
-				"newest commits", commands.RestoreDatabase(database.Name)))
-		}
-
-		return steps
+	database := server.FirstStranded(view.Group)
+	if database == nil {
+		return nil
 	}
 
-	return nil
+	commands, places := commandsFor(view), placesOf(view)
+	places.Database, places.Replica = database.Name, database.Replicas[0]
+
+	// The row begins with the failover, and only a primary can recover the copy.
+	steps := slices.Insert(reasons.Of(database.Reason).StepsAt(places), 1,
+		advice.Then("If the copy cannot be opened (Msg 927 or 983), recover it",
+			commands.Query("", tsql.RecoverManually(database.Name))))
+	if view.ServerSpec().Backup.Managed() {
+		steps = append(steps, advice.Do("If it was dropped, restore it from the backups, which can lack its "+
+			"newest commits", commands.RestoreDatabase(database.Name)))
+	}
+
+	return steps
 }
 
 // stepsForOutsideDatabases suggests what to run for the first databases that a failover would leave behind.

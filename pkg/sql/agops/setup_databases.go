@@ -65,7 +65,8 @@ func planDatabases(
 func wantedDatabases(policy ag.Policy, primary *ag.Replica) []string {
 	names := slices.Clone(policy.Databases)
 	for _, db := range objectsync.UndeclaredOutsideGroup(policy, primary) {
-		if objectsync.JoinsUndeclared(policy, db) && !slices.Contains(primary.Manager.RemovedDatabases, db.Name) {
+		wasRemoved := slices.Contains(primary.Manager.RemovedDatabases, db.Name)
+		if objectsync.JoinsUndeclared(policy, db, primary.Local.At) && !wasRemoved {
 			names = append(names, db.Name)
 		}
 	}

@@ -2,6 +2,7 @@ package objectsync
 
 import (
 	"slices"
+	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
@@ -9,6 +10,9 @@ import (
 // settledAfterMinutes is how old a database must be before it joins the group without a declaration. The delay is for
 // installers, which create, drop and restore databases in their first minutes.
 const settledAfterMinutes = 10
+
+// ageTolerance is how much older a database can be than its age says, which is counted in whole minutes.
+const ageTolerance = 2 * time.Minute
 
 // UndeclaredOutsideGroup returns the primary's databases that are outside the group for no known reason. It leaves out
 // those that are declared, ignored or being restored, and the system databases of a contained group. The declared names
@@ -80,9 +84,14 @@ func HasDatabaseObject(policy ag.Policy, name string) bool {
 
 // JoinsUndeclared reports whether a database that nothing declares should join the group automatically now. The policy
 // must allow that. The database must also be some minutes old, because installers create, drop and restore databases in
-// their first minutes.
-func JoinsUndeclared(policy ag.Policy, db ag.UserDatabase) bool {
+// their first minutes. readAt is when the server reported the database's age.
+func JoinsUndeclared(policy ag.Policy, db ag.UserDatabase, readAt time.Time) bool {
 	if !policy.JoinUndeclared || HasDatabaseObject(policy, db.Name) {
+		return false
+	}
+
+	earliestCreation := readAt.Add(-time.Duration(db.AgeMinutes)*time.Minute - ageTolerance)
+	if !policy.JoinCreatedAfter.IsZero() && earliestCreation.Before(policy.JoinCreatedAfter) {
 		return false
 	}
 

@@ -3,6 +3,7 @@ package objectsync
 import (
 	"slices"
 	"testing"
+	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
@@ -32,7 +33,7 @@ func TestJoinsUndeclared_WaitsUntilItsInstallerIsDone(t *testing.T) {
 
 	settled := ag.UserDatabase{State: ag.DatabaseOnline, MultiUser: true, FullRecovery: true, AgeMinutes: 10}
 	join := ag.Policy{JoinUndeclared: true}
-	if !JoinsUndeclared(join, settled) || JoinsUndeclared(ag.Policy{}, settled) {
+	if !JoinsUndeclared(join, settled, time.Time{}) || JoinsUndeclared(ag.Policy{}, settled, time.Time{}) {
 		t.Error("a settled database joins exactly when the group says so")
 	}
 
@@ -45,7 +46,7 @@ func TestJoinsUndeclared_WaitsUntilItsInstallerIsDone(t *testing.T) {
 		d := settled
 		change(&d)
 
-		if JoinsUndeclared(join, d) {
+		if JoinsUndeclared(join, d, time.Time{}) {
 			t.Errorf("%s: it joins", name)
 		}
 	}
@@ -65,7 +66,7 @@ func TestLeaveToObjects_AnObjectRulesOverTheShortForm(t *testing.T) {
 	settled := ag.UserDatabase{State: ag.DatabaseOnline, MultiUser: true, FullRecovery: true, AgeMinutes: 10}
 	for name, joins := range map[string]bool{"Crm": false, "web": true} {
 		settled.Name = name
-		if got := JoinsUndeclared(p, settled); got != joins {
+		if got := JoinsUndeclared(p, settled, time.Time{}); got != joins {
 			t.Errorf("%s joins by itself: %t", name, got)
 		}
 	}
@@ -92,5 +93,20 @@ func TestUnsavedLogs_AreNamedOnceTheyFillMuchOfTheVolume(t *testing.T) {
 		{Database: "huge", Percent: 100},
 	}; !slices.Equal(got, want) {
 		t.Errorf("got %+v", got)
+	}
+}
+
+func TestJoinsUndeclared_LeavesOutWhatIsOlderThanTheDefault(t *testing.T) {
+	t.Parallel()
+
+	upgrade := time.Unix(1e9, 0)
+	policy := ag.Policy{JoinUndeclared: true, JoinCreatedAfter: upgrade}
+
+	// The age of a database from just before the upgrade can be rounded down to 59.
+	for age, joins := range map[int64]bool{10: true, 58: true, 59: false, 9000: false} {
+		db := ag.UserDatabase{State: ag.DatabaseOnline, MultiUser: true, FullRecovery: true, AgeMinutes: age}
+		if got := JoinsUndeclared(policy, db, upgrade.Add(time.Hour)); got != joins {
+			t.Errorf("an hour after the upgrade, a database of %d minutes joins: %t", age, got)
+		}
 	}
 }

@@ -46,7 +46,8 @@ type groupWithLocalVolumes struct {
 
 func newGroupWithLocalVolumes(t *testing.T) *groupWithLocalVolumes {
 	w := newUnobservedGroup(t)
-	w.observeOnce(serverWith())
+	w.group.Status.Unreplicated = []v1alpha1.Unreplicated{{Replica: "shop-2", ObjectsCompared: true}}
+	w.pass()
 
 	return w
 }

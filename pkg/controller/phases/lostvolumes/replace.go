@@ -15,6 +15,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
@@ -53,10 +54,6 @@ func (r *Reconciler) Replace(
 	mayAct bool,
 	removePod RemovePod,
 ) (acted bool, err error) {
-	if err := r.recordOwnDatabases(ctx, sc, report.Snapshot); err != nil {
-		return false, err
-	}
-
 	group := sc.Server.Group
 	for _, name := range slices.Backward(sc.Server.Replicas) {
 		lost := sc.Lost[name]
@@ -112,7 +109,7 @@ func planStep(
 	now time.Time,
 ) step {
 	if hold.Why == "" {
-		hold = cmp.Or(holdForOutsideDatabase(group, replica), holdForOwnDatabases(loss.Remains))
+		hold = cmp.Or(holdForOutsideDatabase(group, replica), holdForUnreplicated(group, replica, loss))
 	}
 
 	hasClaims := len(loss.Remains) > 0
@@ -195,6 +192,28 @@ func holdForOutsideDatabase(group *v1alpha1.SQLServerAvailabilityGroup, name str
 	}
 
 	return agops.Hold{}
+}
+
+// holdForUnreplicated returns a reason to keep what is left of a replica that may have the only copy of a database, a
+// job or another server object. A pod that runs still has its volumes, even if their PVCs are being deleted.
+func holdForUnreplicated(group *v1alpha1.SQLServerAvailabilityGroup, name string, loss *scope.LostVolume) agops.Hold {
+	const maxNamed = 5
+
+	podRuns := loss.Pod != nil && loss.Pod.Status.Phase == corev1.PodRunning
+	if len(loss.Remains) == 0 && !podRuns {
+		return agops.Hold{}
+	}
+
+	items := server.DatabasesOnlyOn(group, name)
+	if entry := server.UnreplicatedOn(group, name); entry != nil {
+		items = append(items, entry.Objects...)
+	}
+
+	if len(items) == 0 {
+		return agops.Hold{}
+	}
+
+	return agops.Hold{Why: "only this replica has " + humanize.Some(items, maxNamed), NeedsPerson: true}
 }
 
 func rebuildSteps(action string, g *v1alpha1.SQLServerAvailabilityGroup, replica string) []advice.Step {

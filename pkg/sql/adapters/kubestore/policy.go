@@ -67,6 +67,12 @@ func PolicyFromGroup(group *v1alpha1.SQLServerAvailabilityGroup) (ag.Policy, err
 		IgnoredDatabases:            spec.IgnoredDatabases,
 	}
 
+	// A group on Standard edition has no room for a second database.
+	if scope := group.Status.DefaultJoin; spec.UndeclaredDatabases == "" && scope != nil && !group.IsBasic() {
+		policy.JoinUndeclared = true
+		policy.JoinCreatedAfter = fromOptionalTime(scope.CreatedAfter)
+	}
+
 	if group.IsBasic() {
 		policy.BasicEdition = string(spec.Edition)
 		policy.ExceedsEdition = len(server.ExceededBasicLimits(group)) > 0
