@@ -181,26 +181,16 @@ func DatabasesOutsideGroupOn(group *v1alpha1.SQLServerAvailabilityGroup, replica
 	return names
 }
 
-// InspectionCopiesOn returns the databases that were restored on one replica as copies for inspection. It reads their
-// SQLServerDatabase objects, because the group's status leaves them out. If that fails, the list has a phrase that says
-// so.
-func (c *Call) InspectionCopiesOn(ctx context.Context, replica string) (names []string) {
-	var databases v1alpha1.SQLServerDatabaseList
-	if ListObjects(ctx, c.Client, c.Namespace, "databases", &databases) != nil {
-		return []string{"any that were restored there, which cannot be listed"}
+// AddOnlyCopies adds to a plan the items of [server.OnlyOn] that a replica takes out of the group's reach, and what
+// becomes of them. If there are any, the user must type the group's name.
+func (c *Call) AddOnlyCopies(plan *Plan, replica string, items []string, fate string) {
+	if len(items) == 0 {
+		return
 	}
 
-	for i := range databases.Items {
-		database := &databases.Items[i]
-		restore := database.Status.Restore
-		restoredHere := restore != nil && restore.Beside && restore.Replica == replica
-
-		if database.Spec.ServerRef.Name == c.Name && restoredHere && database.Spec.JoinMode == v1alpha1.JoinManual {
-			names = append(names, database.DatabaseName())
-		}
-	}
-
-	return names
+	plan.Add("loss", "only on %s, and %s: %s", replica, fate, strings.Join(items, "; "))
+	plan.Raise(Loss)
+	plan.ConfirmationText = c.Group.Name
 }
 
 // DescribeInterruptedJobs names the jobs that a switchover interrupts.

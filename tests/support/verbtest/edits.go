@@ -61,6 +61,10 @@ func WithFourthReplica(group *v1alpha1.SQLServerAvailabilityGroup) {
 	added := group.Status.ReplicaStatuses[1]
 	added.Name = "sales-3"
 	group.Status.ReplicaStatuses = append(group.Status.ReplicaStatuses, added)
+	group.Status.Unreplicated = append(group.Status.Unreplicated, v1alpha1.Unreplicated{
+		Replica:         added.Name,
+		ObjectsCompared: true,
+	})
 }
 
 // WithRecordedReplicas records the spec's replicas in the status, as an operator does that can remove replicas.
@@ -203,4 +207,10 @@ func WithDamagedLog(g *v1alpha1.SQLServerAvailabilityGroup) {
 	g.Status.Backup = &v1alpha1.BackupStatus{
 		Problems: []v1alpha1.BackupProblem{{Database: "crm", Reason: "DamagedPages"}},
 	}
+}
+
+// WithOnlyCopies gives sales-2 a database that a replacement has kept, and a job of its own.
+func WithOnlyCopies(g *v1alpha1.SQLServerAvailabilityGroup) {
+	g.Status.Unreplicated[2].Databases = []string{"orders_before_1"}
+	g.Status.Unreplicated[2].Objects = []string{"job nightly"}
 }

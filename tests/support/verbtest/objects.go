@@ -71,6 +71,10 @@ func Sales(edits ...GroupEdit) *v1alpha1.SQLServerAvailabilityGroup {
 		}
 
 		g.Status.ReplicaStatuses = append(g.Status.ReplicaStatuses, r)
+		g.Status.Unreplicated = append(g.Status.Unreplicated, v1alpha1.Unreplicated{
+			Replica:         r.Name,
+			ObjectsCompared: true,
+		})
 	}
 
 	for _, edit := range edits {

@@ -237,6 +237,29 @@ func TestList_NamesWhatAFailoverWouldLeaveBehind(t *testing.T) {
 	}
 }
 
+func TestList_NamesAKeptDatabase(t *testing.T) {
+	t.Parallel()
+
+	group := sales()
+	group.Status.Unreplicated = []v1alpha1.Unreplicated{{Replica: "sales-1", Databases: []string{"orders_before_1"}}}
+
+	instance := &v1alpha1.SQLServerInstance{}
+	instance.Namespace, instance.Name = group.Namespace, "one"
+	instance.Status.InspectionCopies = []string{"shop_before_1"}
+
+	a := clitest.Start(t)
+	a.Add(t, group, instance)
+
+	for name, want := range map[string]string{
+		"sales": "orders_before_1 sales-1 (not replicated)",
+		"one":   "shop_before_1",
+	} {
+		if _, out, errOut := run(t, a, "database", "list", name); !strings.Contains(oneLine(out), want) {
+			t.Errorf("want %q in\n%s%s", want, out, errOut)
+		}
+	}
+}
+
 func TestList_NamesASuspectDatabaseOfAnInstance(t *testing.T) {
 	t.Parallel()
 	a := clitest.Start(t)

@@ -25,6 +25,9 @@ type Item struct {
 	Name string `json:"name"`
 	// Replicas are those that have a copy in the group. The list is empty for a database outside the group.
 	Replicas []string `json:"replicas"`
+	// OnlyOn are the replicas that have the database for themselves, such as a restored copy, an ignored database, or
+	// one that a replacement has kept.
+	OnlyOn []string `json:"onlyOn,omitempty"`
 	// Reason is empty when the database is where it belongs.
 	Reason  string `json:"reason"`
 	Message string `json:"message"`
@@ -44,7 +47,12 @@ var listCommand = declared.List[Item]{
 	Short:  "List the databases of a group or instance, and which of them a failover would leave behind",
 	Header: []string{"DATABASE", "REPLICAS", "DECLARED BY", "REASON"},
 	Row: func(item Item) []string {
-		return []string{item.Name, strings.Join(item.Replicas, ", "), item.DeclaredBy, item.Reason}
+		replicas := slices.Clone(item.Replicas)
+		for _, replica := range item.OnlyOn {
+			replicas = append(replicas, replica+" (not replicated)")
+		}
+
+		return []string{item.Name, strings.Join(replicas, ", "), item.DeclaredBy, item.Reason}
 	},
 	EmptyMessage: "has no databases that are declared or in the group.",
 	OwnerOf:      func(item *Item) *declared.Owner { return &item.Owner },
@@ -147,6 +155,13 @@ func buildItems(view server.View, copies []managerapi.Copy, objects []v1alpha1.S
 			item.Message = database.Message
 		}
 
+		for _, entry := range group.Status.Unreplicated {
+			for _, name := range entry.Databases {
+				item := itemFor(name)
+				item.OnlyOn = append(item.OnlyOn, entry.Replica)
+			}
+		}
+
 		for _, database := range group.Spec.Databases {
 			itemFor(database.Name).DeclaredBy = "spec.databases"
 		}
@@ -154,6 +169,10 @@ func buildItems(view server.View, copies []managerapi.Copy, objects []v1alpha1.S
 		if contained := ag.Contained(group.Contained()); contained != "" {
 			itemFor(contained.Master()).DeclaredBy = "spec.contained"
 			itemFor(contained.MSDB()).DeclaredBy = "spec.contained"
+		}
+	} else {
+		for _, name := range view.Instance.Status.InspectionCopies {
+			itemFor(name)
 		}
 	}
 

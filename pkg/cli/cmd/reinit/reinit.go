@@ -33,6 +33,7 @@ func New(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
 The replica is fenced first, so that it cannot become the primary. Then the PVCs of its data and log
 volumes and its pod are deleted; the operator recreates them, and SQL Server seeds every database from the primary.
 Finally the replica is unfenced. It also works for a replica whose pod does not start or whose volume is lost.
+The plan names each database, job and server object that only this replica has; you then type the group's name.
 If the command is interrupted, run it again to continue. It is refused for the primary and for a replica that
 the others need, which is checked again before each deletion. The operator must be running: nothing is deleted
 until it has confirmed the fence.`,

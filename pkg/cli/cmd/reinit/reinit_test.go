@@ -374,24 +374,51 @@ func TestThePlanOfAReinitNamesDatabasesThatAreNotSeededAgain(t *testing.T) {
 	a.Add(t, verbtest.Sales(verbtest.WithLeftBehindObjects), verbtest.DataClaim("old"), verbtest.PodOnNode("p"))
 
 	if got := verbtest.Run(t, a, "reinit", "sales", "sales-2"); !strings.Contains(verbtest.OneLine(got.Stderr),
-		"outside the group on sales-2, and not on its new volume: old") {
+		"only on sales-2, and not on its new volume: database old") {
 		t.Error(got)
 	}
 }
 
-func TestThePlanOfAReinitNamesADatabaseThatWasRestoredThere(t *testing.T) {
+func TestReinitNamesWhatOnlyTheReplicaHas_AndNeedsTheNameOfTheGroup(t *testing.T) {
 	t.Parallel()
-	a := clitest.Start(t)
-	g := verbtest.Sales(verbtest.WithLeftBehindObjects)
-	d := &v1alpha1.SQLServerDatabase{}
-	d.Namespace, d.Name, d.Spec.ServerRef.Name, d.Spec.JoinMode = g.Namespace, "yesterday", g.Name, v1alpha1.JoinManual
-	d.Status.Restore = &v1alpha1.DatabaseRestoreStatus{Phase: v1alpha1.RestoreDone, Beside: true, Replica: "sales-2"}
-	a.Add(t, g, d, verbtest.DataClaim("old"), verbtest.PodOnNode("p"))
 
-	if got := verbtest.Run(t, a, "reinit", "sales", "sales-2"); !strings.Contains(verbtest.OneLine(got.Stderr),
-		"not on its new volume: old, yesterday") {
-		t.Error(got)
+	for says, edit := range map[string]verbtest.GroupEdit{
+		"not on its new volume: database orders_before_1; job nightly": verbtest.WithOnlyCopies,
+		"perhaps databases outside the group": func(g *v1alpha1.SQLServerAvailabilityGroup) {
+			g.Status.Unreplicated = nil
+		},
+		"perhaps jobs, logins or other objects": func(g *v1alpha1.SQLServerAvailabilityGroup) {
+			g.Status.Unreplicated[2].ObjectsCompared = false
+		},
+	} {
+		a := clitest.Start(t)
+		a.Add(t, verbtest.Sales(edit), verbtest.DataClaim("old"), verbtest.PodOnNode("p"))
+		verbtest.Run(t, a, strings.Fields(verbtest.ReinitSales2)...).Want(t, exit.NotConfirmed, says)
 	}
+}
+
+func TestReinitDeletesWhatItsPlanHasNamed(t *testing.T) {
+	t.Parallel()
+
+	a := clitest.Start(t)
+	a.Add(t, verbtest.Sales(verbtest.WithOnlyCopies), verbtest.DataClaim("old"), verbtest.PodOnNode("p"))
+	verbtest.FakeGroupOperator(t, a)
+
+	done := recreateClaimAfterDeletion(t, a)
+	verbtest.Run(t, a, "reinit", "sales", "sales-2", "--confirm=sales").Want(t, exit.OK, "sales-2 reinitialized")
+	<-done
+}
+
+func TestReinitDeletesNothingThatAppearsAfterItsPlan(t *testing.T) {
+	t.Parallel()
+
+	a := clitest.Start(t)
+	a.Add(t, verbtest.Sales(), verbtest.DataClaim("old"), verbtest.PodOnNode("p"))
+	verbtest.FakeGroupOperator(t, a)
+	verbtest.AfterEachWrite(t, a, verbtest.WithOnlyCopies)
+
+	verbtest.Run(t, a, "reinit", "sales", "sales-2", "--yes", "--confirm=sales-2", "--timeout=20s").
+		Want(t, exit.Refused, "only sales-2 has database orders_before_1", "nothing was deleted")
 }
 
 func TestReinitNamesAPendingClaim(t *testing.T) {

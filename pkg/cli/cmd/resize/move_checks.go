@@ -99,7 +99,7 @@ func (m *move) refuseFencedPrimary() error {
 }
 
 // refuseLossOnReplicas refuses to rebuild a replica that has anything which the others lack.
-func (m *move) refuseLossOnReplicas(ctx context.Context, claims []replicaClaim) error {
+func (m *move) refuseLossOnReplicas(claims []replicaClaim) error {
 	for _, replica := range m.replicasLeft(claims) {
 		if authority := m.Group.Status.Authority; authority != nil && slices.Contains(authority.MayHoldMore, replica) {
 			return exit.Errorf(exit.Refused, m.Command("status", m.Name)+" says how to save or give up those commits",
@@ -111,11 +111,10 @@ func (m *move) refuseLossOnReplicas(ctx context.Context, claims []replicaClaim) 
 			return exit.Errorf(exit.Refused, m.SuggestFailoverToIntactCopy(), "cannot rebuild %s: it %s", replica, why)
 		}
 
-		outside := append(change.DatabasesOutsideGroupOn(m.Group, replica), m.InspectionCopiesOn(ctx, replica)...)
-		if len(outside) > 0 {
+		if outside := change.DatabasesOutsideGroupOn(m.Group, replica); len(outside) > 0 {
 			return exit.Errorf(exit.Refused, "add them to the group, or back them up and drop them",
 				"cannot rebuild %s: its databases outside the group would be lost: %s",
-				replica, strings.Join(slices.Compact(slices.Sorted(slices.Values(outside))), ", "))
+				replica, strings.Join(outside, ", "))
 		}
 
 		if err := m.series.CheckCertificates(replica); err != nil {

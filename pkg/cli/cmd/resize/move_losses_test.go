@@ -65,7 +65,7 @@ func TestResizeChecksLoginsAndJobsBeforeItBegins(t *testing.T) {
 		says         string
 	}{
 		"logins differ":    {edits: []verbtest.GroupEdit{loginsDiffer}, code: exit.Refused, says: "says LoginsDiffer"},
-		"idle backup jobs": {edits: []verbtest.GroupEdit{idleJobs}, says: "Agent jobs are not copied"},
+		"idle backup jobs": {edits: []verbtest.GroupEdit{idleJobs}, says: "one replica at a time"},
 		"idle backup jobs hide logins": {
 			edits:  []verbtest.GroupEdit{idleJobs},
 			logins: 1,
@@ -100,9 +100,7 @@ const copyJobs = `kubectl patch sqlag sales --type merge -p '{"spec":{"serverObj
 func TestResizeSaysHowToKeepAgentJobs(t *testing.T) {
 	t.Parallel()
 
-	jobsAreCopied := func(g *v1alpha1.SQLServerAvailabilityGroup) {
-		g.Spec.ServerObjects = &v1alpha1.ServerObjectsSpec{Jobs: v1alpha1.ServerObjectsSync}
-	}
+	jobsAreCopied := func(g *v1alpha1.SQLServerAvailabilityGroup) { g.Spec.ServerObjects = nil }
 
 	for name, c := range map[string]struct {
 		edits        []verbtest.GroupEdit
@@ -123,18 +121,30 @@ func TestResizeSaysHowToKeepAgentJobs(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 
-			a := verbtest.StartOnSlowDisks(t, c.edits...)
+			a := verbtest.StartOnSlowDisks(t, append([]verbtest.GroupEdit{jobsOnlyReported}, c.edits...)...)
 			verbtest.ReportDifferences(a, "sales-1", c.logins, c.jobs)
 			resizeSales(t, a, "--storage-class fast --dry-run").Want(t, c.code, c.says)
 		})
 	}
 }
 
+func jobsOnlyReported(g *v1alpha1.SQLServerAvailabilityGroup) {
+	g.Spec.ServerObjects = &v1alpha1.ServerObjectsSpec{Jobs: v1alpha1.ServerObjectsReport}
+}
+
+func TestResizeNamesTheDatabasesThatOnlyOneReplicaHas(t *testing.T) {
+	t.Parallel()
+
+	a := verbtest.StartOnSlowDisks(t, verbtest.WithOnlyCopies)
+	got := verbtest.Run(t, a, "resize", "sales", "--storage-class", "fast", "--yes")
+	got.Want(t, exit.NotConfirmed, "only on sales-2, and not on its new volume: database orders_before_1")
+}
+
 func TestSlow_ResizeWaitsForTheJobsOfARebuiltReplica(t *testing.T) {
 	long.OnlySlow(t, "it polls in real time")
 	t.Parallel()
 
-	a := salesBeforeSwitchover(t)
+	a := salesBeforeSwitchover(t, jobsOnlyReported)
 	verbtest.ReportDifferences(a, "sales-1", 0, 1)
 
 	resizeSales(t, a, "--rebuild --timeout 2s").Want(t, exit.Timeout, copyJobs)

@@ -41,7 +41,7 @@ func (m *move) addUncopiedObjects(plan *change.Plan) {
 func (m *move) copiesJobs() bool {
 	modes := m.Group.Spec.ServerObjects
 
-	return modes != nil && modes.Jobs != "" && modes.Jobs != v1alpha1.ServerObjectsReport
+	return modes == nil || modes.Jobs != v1alpha1.ServerObjectsReport
 }
 
 // copyJobsCommand returns the command that switches the copying of jobs on, which restarts nothing.

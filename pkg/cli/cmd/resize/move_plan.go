@@ -48,7 +48,7 @@ func (m *move) checkAndPlanRebuilds(ctx context.Context, plan *change.Plan, clai
 		return err
 	}
 
-	if err := m.refuseLossOnReplicas(ctx, claims); err != nil {
+	if err := m.refuseLossOnReplicas(claims); err != nil {
 		return err
 	}
 
@@ -78,6 +78,7 @@ func (m *move) checkAndPlanRebuilds(ctx context.Context, plan *change.Plan, clai
 	m.addOldVolumes(plan, replaced)
 	m.addRisks(plan, claims)
 	m.addUncopiedObjects(plan)
+	m.series.PlanLostDatabases(plan, m.replicasLeft(claims))
 
 	if err := m.checkAndPlanFirstRebuild(ctx, plan, claims); err != nil {
 		return err

@@ -80,7 +80,7 @@ func (m *move) takeNextStep(ctx context.Context) (isDone bool, err error) {
 		return false, err
 	}
 
-	if err := m.refuseLossOnReplicas(ctx, claims); err != nil {
+	if err := m.refuseLossOnReplicas(claims); err != nil {
 		return false, err
 	}
 

@@ -78,3 +78,14 @@ func TestScaleDown_YesDoesNotGiveUpTheFilesOfAnIgnoredDatabase(t *testing.T) {
 	verbtest.Run(t, a, "scale", "sales", "--replicas", "2", "--yes", "--timeout=1s").
 		Want(t, exit.NotConfirmed, "/tmp/a.mdf")
 }
+
+func TestScaleDown_NamesWhatOnlyALeavingReplicaHas(t *testing.T) {
+	t.Parallel()
+
+	a := clitest.Start(t)
+	a.Add(t, verbtest.Sales(verbtest.WithRecordedReplicas, verbtest.WithOnlyCopies))
+
+	got := verbtest.Run(t, a, "scale", "sales", "--replicas", "2", "--yes", "--timeout=1s")
+	got.Want(t, exit.NotConfirmed, "its retained volume: database orders_before_1; job nightly", "--confirm=sales")
+	got.WantNo(t, "loss none")
+}

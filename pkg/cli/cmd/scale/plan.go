@@ -13,6 +13,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/kube/cluster"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/state/forecast"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
@@ -138,7 +139,16 @@ func (o *Options) planRemoval(ctx context.Context) *change.Plan {
 
 	o.losesFiles = o.mayRemoveOnlyCopy() && o.AddLossOfFiles(plan, "removal")
 
-	if losesCopies := o.addLossOfIntactCopies(plan); !losesCopies && !o.losesFiles {
+	losesCopies := o.addLossOfIntactCopies(plan)
+
+	for _, name := range leaving {
+		items := server.OnlyOn(group, name)
+		losesCopies = losesCopies || len(items) > 0
+
+		o.AddOnlyCopies(plan, name, items, "left on its retained volume")
+	}
+
+	if !losesCopies && !o.losesFiles {
 		plan.Add("loss", "none")
 	}
 

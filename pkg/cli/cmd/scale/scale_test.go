@@ -27,6 +27,10 @@ func joinNewReplicas(t *testing.T, a *clitest.API) {
 			s.Name = g.ReplicaName(i)
 			s.AvailabilityMode = g.Spec.Replicas[i].AvailabilityMode
 			g.Status.ReplicaStatuses = append(g.Status.ReplicaStatuses, s)
+			g.Status.Unreplicated = append(g.Status.Unreplicated, v1alpha1.Unreplicated{
+				Replica:         s.Name,
+				ObjectsCompared: true,
+			})
 		}
 
 		g.Status.ObservedGeneration = g.Generation

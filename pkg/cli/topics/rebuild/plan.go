@@ -134,12 +134,6 @@ func (r *rebuilder) buildPlan(impact change.StopEffect, fenced bool) *change.Pla
 	WarnOfBlockedPods(plan, group)
 	r.AddAsynchronousPrimary(plan)
 
-	outside := append(change.DatabasesOutsideGroupOn(group, r.Target), r.restoredDatabases...)
-	if names := slices.Compact(slices.Sorted(slices.Values(outside))); len(names) > 0 {
-		plan.Add("missing", "databases that are outside the group on %s, and not on its new volume: %s",
-			r.Target, strings.Join(names, ", "))
-	}
-
 	if r.lostBackups.description != "" {
 		plan.Add("backups", "%s", r.lostBackups.description)
 	}
@@ -185,10 +179,38 @@ func (r *rebuilder) buildPlan(impact change.StopEffect, fenced bool) *change.Pla
 		plan.ConfirmationText = group.Name
 	}
 
-	plan.Add("after", "the primary cannot truncate its transaction log until the replica has caught up")
 	r.lossAccepted = plan.Level == change.Loss
 
+	if r.series == nil {
+		r.acceptedOnlyCopies = r.onlyCopies()
+		r.AddOnlyCopies(plan, r.Target, r.acceptedOnlyCopies, "not on its new volume")
+	}
+
+	plan.Add("after", "the primary cannot truncate its transaction log until the replica has caught up")
+
 	return plan
+}
+
+// onlyCopies describes what is lost with the target's volume. A series waits until the server objects are equal, so
+// only databases count for it.
+func (r *rebuilder) onlyCopies() []string {
+	if r.series != nil {
+		return server.DatabasesOnlyOn(r.Group, r.Target)
+	}
+
+	return server.OnlyOn(r.Group, r.Target)
+}
+
+// describeUnacceptedCopies describes what is lost with the target's volume although no plan has named it, or returns
+// "". Once a PVC is being deleted, a refusal would save nothing.
+func (r *rebuilder) describeUnacceptedCopies() string {
+	if r.hasBegunDeletion {
+		return ""
+	}
+
+	isAccepted := func(item string) bool { return slices.Contains(r.acceptedOnlyCopies, item) }
+
+	return strings.Join(slices.DeleteFunc(r.onlyCopies(), isAccepted), "; ")
 }
 
 // recheckBeforeDeletion repeats the safety checks just before a deletion, because the group may have changed since the
@@ -205,6 +227,9 @@ func (r *rebuilder) recheckBeforeDeletion(doneSoFar string) error {
 		err = exit.Errorf(exit.Refused, "", "cannot delete the volume: it may hold commits that no other replica has")
 	case r.describeCertificateAtRisk() != "" && r.acceptedCertificateLoss == "":
 		err = exit.Errorf(exit.Refused, "", "cannot delete the volume: %s", r.describeCertificateAtRisk())
+	case r.describeUnacceptedCopies() != "":
+		err = exit.Errorf(exit.Refused, "", "cannot delete the volume: only %s has %s",
+			r.Target, r.describeUnacceptedCopies())
 	default:
 		return nil
 	}

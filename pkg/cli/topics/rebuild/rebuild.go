@@ -31,8 +31,8 @@ type rebuilder struct {
 	lossAccepted bool
 	// lostBackups is about the backups that are lost with the volume.
 	lostBackups backupLoss
-	// restoredDatabases are the databases that were restored on the replica alone.
-	restoredDatabases []string
+	// acceptedOnlyCopies is what a plan has named as existing only on the target.
+	acceptedOnlyCopies []string
 	// acceptedCertificateLoss is what the plan has said about the last copy of a certificate, or is empty.
 	acceptedCertificateLoss string
 	// classWarning says why a new PVC may get no volume, or is empty.
@@ -90,7 +90,6 @@ func (r *rebuilder) run(ctx context.Context, result *change.Result) error {
 	}
 
 	r.lostBackups = r.findLostBackups(ctx)
-	r.restoredDatabases = r.InspectionCopiesOn(ctx, r.Target)
 
 	if fence == nil {
 		if err := r.DeclareChange(ctx, running.Change{Kind: running.Fence, Replicas: []string{r.Target}}); err != nil {
@@ -137,6 +136,8 @@ func (r *rebuilder) resumeReinit(
 
 	if oldVolumesDeleted {
 		r.acceptedCertificateLoss = r.describeCertificateAtRisk() // the user accepted this loss with the deletion
+		r.hasBegunDeletion = true
+
 		return false, nil
 	}
 

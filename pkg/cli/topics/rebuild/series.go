@@ -24,6 +24,8 @@ type Series struct {
 	CheckStillWanted func() error
 	// acceptsUnknownBackupsOn is the replica of which the plan has said that it may have backups, or "".
 	acceptsUnknownBackupsOn string
+	// acceptedDatabases has, by replica, the databases whose loss the plan has named.
+	acceptedDatabases map[string][]string
 }
 
 // Rebuild rebuilds one replica of the loaded group, or continues its rebuild, and waits until it is synchronized.
@@ -39,6 +41,16 @@ func (s *Series) CheckPermissions(ctx context.Context, target string, claim *cor
 // CheckCertificates returns an error if the target has the last copy of an encryption certificate.
 func (s *Series) CheckCertificates(target string) error {
 	return s.rebuilderOf(target).refuseLossOfCertificate()
+}
+
+// PlanLostDatabases adds to the plan the databases that only these replicas have.
+func (s *Series) PlanLostDatabases(plan *change.Plan, targets []string) {
+	s.acceptedDatabases = map[string][]string{}
+
+	for _, target := range targets {
+		s.acceptedDatabases[target] = s.rebuilderOf(target).onlyCopies()
+		s.Call.AddOnlyCopies(plan, target, s.acceptedDatabases[target], "not on its new volume")
+	}
 }
 
 // CheckRecreatable returns an error if the operator would not recreate the target, which is a working replica.
@@ -94,7 +106,7 @@ func (s *Series) findLostBackups(ctx context.Context, target string) (backupLoss
 }
 
 func (s *Series) rebuilderOf(target string) *rebuilder {
-	return &rebuilder{Call: s.Call, Target: target, series: s}
+	return &rebuilder{Call: s.Call, Target: target, series: s, acceptedOnlyCopies: s.acceptedDatabases[target]}
 }
 
 // InProgress returns the replica whose rebuild has begun and still holds its fence, or "".
@@ -161,6 +173,8 @@ func (r *rebuilder) confirm(ctx context.Context, plan *change.Plan) error {
 		why = "it may hold commits that no other replica has"
 	case r.acceptedCertificateLoss != "":
 		why = r.acceptedCertificateLoss
+	case r.describeUnacceptedCopies() != "":
+		why = "only this replica has " + r.describeUnacceptedCopies()
 	case r.lostBackups.description != "" && !isBackupRiskAccepted:
 		why = r.lostBackups.description
 	case plan.Level == change.Loss && !r.series.AcceptsNoSuccessor:
