@@ -29,6 +29,7 @@ func fillGroupStatus(f GroupFacts, status *v1alpha1.SQLServerAvailabilityGroupSt
 	fillImage(f.Scope, &status.Image)
 	status.GroupDatabases = f.groupDatabases()
 	fillAwaitedDatabases(f, status.GroupDatabases)
+	status.DefaultJoin = f.defaultJoin()
 	fillOutages(f, status)
 
 	if f.Report != nil {
@@ -97,6 +98,7 @@ func fillFromEngineReport(f GroupFacts, status *v1alpha1.SQLServerAvailabilityGr
 		status.UndeclaredDatabases = undeclared[:min(len(undeclared), maxOutsideDatabases)]
 	}
 
+	status.Unreplicated = unreplicated(f)
 	status.LoginNotices = events.LoginNotices(status.LoginNotices, f.Report.Snapshot, f.Now)
 	fillPrimary(f, status)
 	status.RunningJobs = events.RunningJobs(status.RunningJobs, f.Report.Snapshot, status.PrimaryReplica)
