@@ -92,6 +92,8 @@ func (a *Archive) findLostNames(ctx context.Context, listedNames []string) (prob
 		_, err := a.store.Stat(ctx, a.Key(namedKey(name)))
 		if errors.Is(err, store.ErrNotFound) {
 			problems = append(problems, a.newProblem(namedKey(name), errNameGone))
+		} else if err != nil {
+			return nil, err
 		}
 	}
 

@@ -75,3 +75,23 @@ func TestPrune_RemembersANameThatTheIndexLacks(t *testing.T) {
 		}
 	}
 }
+
+func TestListing_FailsIfItCannotTellWhetherANamedBackupIsLost(t *testing.T) {
+	t.Parallel()
+
+	refused := errors.New("refused")
+
+	f := withName(t)
+	f.store.Remove(f.Key("named/old.json"))
+	f.store.SetFaults(storetest.Faults{Before: func(op storetest.Op, key string) error {
+		if op == storetest.OpStat && isBelowNamed(key) {
+			return refused
+		}
+
+		return nil
+	}})
+
+	if _, problems, err := f.Listing(t.Context(), ""); !errors.Is(err, refused) {
+		t.Errorf("got the problems %v and the error %v", problems, err)
+	}
+}
