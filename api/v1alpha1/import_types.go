@@ -100,8 +100,25 @@ func (d *SQLServerDatabase) TrustsNames() bool {
 	return !createdByPlugin || d.Annotations[AnnotationTrustNames] == "true"
 }
 
-// ImportUpload has no fields.
-type ImportUpload struct{}
+// Files that kubectl mssql database import sends.
+// +kubebuilder:validation:XValidation:rule="has(self.stopAt) == has(oldSelf.stopAt) && (!has(self.stopAt) || self.stopAt == oldSelf.stopAt)",message="importFrom is immutable: remove it first, or create another object"
+type ImportUpload struct {
+	// Moment after which no commit is restored, by the clock of the server that wrote the log backups, such as
+	// 2026-12-17T14:00:00.000. The plugin sets it for the files of backup download --at. Default: the end of the backups.
+	// +optional
+	// +kubebuilder:validation:MaxLength=23
+	// +kubebuilder:validation:Pattern=`^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}$`
+	StopAt string `json:"stopAt,omitempty"`
+}
+
+// StopAt returns upload.stopAt, or "".
+func (f *DatabaseImportFrom) StopAt() string {
+	if f == nil || f.Upload == nil {
+		return ""
+	}
+
+	return f.Upload.StopAt
+}
 
 // An import is a restore: status.restore has its ID, phase, replica, bytes and notes, and status.restore.import has the rest.
 //
@@ -220,6 +237,7 @@ func (f *DatabaseImportFrom) Same(other *DatabaseImportFrom) bool {
 		f.Path == other.Path &&
 		f.Database == other.Database &&
 		f.Follow == other.Follow &&
+		f.StopAt() == other.StopAt() &&
 		f.CertificateSecret() == other.CertificateSecret()
 }
 

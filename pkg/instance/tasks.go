@@ -42,6 +42,18 @@ var initKind = taskKind{
 	answer:     func(_ context.Context, m *manager, t ag.Task) ag.TaskAnswer { return m.scripts.Ask(t) },
 }
 
+// restoreKind is the kind of both tasks that create a database from backups.
+var restoreKind = taskKind{
+	needsSpool: true,
+	answer: func(_ context.Context, m *manager, t ag.Task) ag.TaskAnswer {
+		if t.Restore.Import != nil {
+			return m.importer.Ask(*t.Restore)
+		}
+
+		return m.restorer.Ask(*t.Restore)
+	},
+}
+
 // taskKinds has a row for each kind of task. Package managerapi has checked that a task has the document of its kind.
 var taskKinds = map[ag.TaskKind]taskKind{
 	ag.TaskMember: {
@@ -124,16 +136,8 @@ var taskKinds = map[ag.TaskKind]taskKind{
 			return m.recoverer.Ask(*t.Recover)
 		},
 	},
-	ag.TaskRestore: {
-		needsSpool: true,
-		answer: func(_ context.Context, m *manager, t ag.Task) ag.TaskAnswer {
-			if t.Restore.Import != nil {
-				return m.importer.Ask(*t.Restore)
-			}
-
-			return m.restorer.Ask(*t.Restore)
-		},
-	},
+	ag.TaskRestore:        restoreKind,
+	ag.TaskImportToMoment: restoreKind,
 	ag.TaskCertificate: {answer: func(ctx context.Context, m *manager, t ag.Task) ag.TaskAnswer {
 		return task.Finished(ag.TaskAnswer{}, m.installCertificate(ctx, *t.Certificate))
 	}},

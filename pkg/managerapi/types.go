@@ -191,7 +191,7 @@ func (t taskRequest) Validate() error {
 		if t.Export == nil || t.Export.Thumbprint == "" {
 			return fmt.Errorf("task: export.thumbprint is required")
 		}
-	case ag.TaskRestore:
+	case ag.TaskRestore, ag.TaskImportToMoment:
 		return validateRestore(t.Restore)
 	case ag.TaskReplace:
 		return t.validateReplace()

@@ -91,10 +91,21 @@ type Set struct {
 	// LogBytes is the part of DatabaseBytes that the log files have.
 	LogBytes int64  `json:"logBytes,omitempty"`
 	Files    []File `json:"files"`
+	// Sealed is set if the file in the store is encrypted for a recovery key.
+	Sealed Sealed `json:"sealed,omitzero"`
 	// Position is the number of the set in files that can hold several. It is zero in an archive, whose files hold one.
 	Position int `json:"position,omitempty"`
 	// MAC proves that a replica of the archive's server took the backup. Release 0.4.0 did not record it.
 	MAC string `json:"mac,omitempty"`
+}
+
+// Sealed describes a backup whose only file is encrypted with age. [Set.Files] describes the encrypted object.
+type Sealed struct {
+	// Recipient is the public half of the recovery key.
+	Recipient string `json:"recipient"`
+	// Bytes and SHA256 are those of the file that SQL Server wrote. They are zero in the spool until it is sealed.
+	Bytes  int64  `json:"bytes,omitempty"`
+	SHA256 string `json:"sha256,omitempty"`
 }
 
 // Quiet records that a database was idle: at the time Until, its transaction log still ended at LSN. This holds for the
@@ -130,7 +141,7 @@ func (s *Set) IdleTimeLog() *Set {
 	}
 }
 
-// File is an object that SQL Server wrote.
+// File is an object with what SQL Server wrote.
 type File struct {
 	// Key is relative to the archive.
 	Key   string `json:"key"`

@@ -37,9 +37,14 @@ type Download struct {
 
 // File is a backup file, with its name in the folder.
 type File struct {
+	// File has the size and the checksum in the folder. Stored has those in the store, which differ if it is sealed.
 	chain.File
-	Name string
-	Kind chain.Kind
+	Stored   chain.File
+	IsSealed bool
+	Name     string
+	Kind     chain.Kind
+	// PassesMoment is true for a log backup that can have commits after the moment of the download.
+	PassesMoment bool
 }
 
 // Files returns the backup files in the order of the restore.
@@ -66,13 +71,20 @@ func (d *Download) filesOfStep(step int) []File {
 	}
 
 	var files []File
-	for stripe, file := range set.Files {
+	for stripe, stored := range set.Files {
 		name := fmt.Sprintf("%.32s-%04d-%s", notInFileNames.ReplaceAllString(d.Request.Database, "_"), step+1, kind)
 		if len(set.Files) > 1 {
 			name += fmt.Sprint("-", stripe+1)
 		}
 
-		files = append(files, File{File: file, Name: name + extension, Kind: set.Kind})
+		file := File{File: stored, Stored: stored, Name: name + extension, Kind: set.Kind}
+		file.PassesMoment = d.Plan.Steps[step].StopAt != ""
+
+		if set.Sealed.Recipient != "" {
+			file.IsSealed, file.Bytes, file.SHA256 = true, set.Sealed.Bytes, set.Sealed.SHA256
+		}
+
+		files = append(files, file)
 	}
 
 	return files
@@ -115,10 +127,12 @@ func (d *Download) DescribeCommits(zone *time.Location) string {
 	return text
 }
 
-// StopsInsideLog reports whether the files can have commits after the moment, which only the script leaves out.
-func (d *Download) StopsInsideLog() bool {
-	return slices.ContainsFunc(d.Plan.Steps, func(step chain.Step) bool { return step.StopAt != "" })
-}
+// StopAt returns the STOPAT with which a restore leaves out the commits after the moment, or "" if the files have none.
+func (d *Download) StopAt() string { return d.Plan.Steps[len(d.Plan.Steps)-1].StopAt }
+
+// Recipient returns the public half of the recovery key for which the download is sealed, or "". Only full backups of
+// system databases are sealed, and their restore has no other step.
+func (d *Download) Recipient() string { return d.LastBackup().Sealed.Recipient }
 
 // Certificates returns the thumbprints of the certificates that a server needs for the restore.
 func (d *Download) Certificates() []string {
@@ -155,7 +169,7 @@ func (d *Download) logUTCOffset() time.Duration {
 	// The offset of every time zone is a multiple of this, and STOPAT differs from the moment by less.
 	const zoneStep = 15 * time.Minute
 
-	localTime, err := time.Parse("2006-01-02T15:04:05", d.Plan.Steps[len(d.Plan.Steps)-1].StopAt)
+	localTime, err := time.Parse("2006-01-02T15:04:05", d.StopAt())
 	if err != nil {
 		return 0
 	}

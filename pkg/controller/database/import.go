@@ -123,6 +123,7 @@ func (r *Reconciler) prepareImport(ctx context.Context, pass restorePass, task *
 	task.Import.Path = from.Path
 
 	task.Import.Follow = from.Follow
+	task.Import.StopAt = from.StopAt()
 	task.Import.EnableBroker = from.EnableBroker
 
 	task.Import.ReadAll = from.ReadAll
@@ -261,8 +262,12 @@ func (p restorePass) refineRunningImport(result outcome, report *backup.ImportRe
 // importedOutcome returns the outcome of an import that has finished. It notes the data loss of a cutover that opened
 // the database without the source's last backup.
 func (p restorePass) importedOutcome(report *backup.ImportReport) outcome {
-	message := fmt.Sprintf("imported database %s on %s, up to %s",
-		p.db.DatabaseName(), p.status.Replica, p.describeLastBackup())
+	end := p.describeLastBackup()
+	if stopAt := p.status.Import.Request.StopAt(); stopAt != "" {
+		end = stopAt + " by the clock of " + p.status.Import.Server
+	}
+
+	message := fmt.Sprintf("imported database %s on %s, up to %s", p.db.DatabaseName(), p.status.Replica, end)
 	if cutoverStatus := p.status.Import.Cutover; cutoverStatus != nil && report != nil {
 		cutoverStatus.Complete = report.Complete
 		if !cutoverStatus.Complete {

@@ -311,3 +311,16 @@ func TestImport_TrustsNamesOnlyIfAPersonHasAskedForIt(t *testing.T) {
 		}
 	}
 }
+
+func TestImport_ToAMoment_IsATaskThatAnOlderManagerRefuses(t *testing.T) {
+	t.Parallel()
+
+	const stopAt = "2026-12-17T14:00:00.000"
+
+	i := newImporting(t, v1alpha1.DatabaseImportFrom{Upload: &v1alpha1.ImportUpload{StopAt: stopAt}})
+	i.pass("orders")
+
+	if task := i.m.Last(); task.Kind != ag.TaskImportToMoment || task.Restore.Import.StopAt != stopAt {
+		t.Errorf("the task %s has %+v", task.Kind, task.Restore.Import)
+	}
+}

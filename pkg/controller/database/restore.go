@@ -201,7 +201,12 @@ func (r *Reconciler) sendRestoreTask(
 		return ag.TaskAnswer{}, errors.New(replicaServer.WhyUnavailable)
 	}
 
-	return replicaServer.SendTask(ctx, r.Tasks, db, "/restore", ag.Task{Kind: ag.TaskRestore, Restore: &task})
+	kind := ag.TaskRestore
+	if task.Import != nil && task.Import.StopAt != "" {
+		kind = ag.TaskImportToMoment
+	}
+
+	return replicaServer.SendTask(ctx, r.Tasks, db, "/restore", ag.Task{Kind: kind, Restore: &task})
 }
 
 // restorePass is one pass over a running restore.

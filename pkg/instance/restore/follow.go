@@ -33,6 +33,9 @@ type Follow struct {
 	Backups                Followed
 	// EnableBroker turns Service Broker on after the recovery, whatever the backups say.
 	EnableBroker bool
+	// StopAt is the moment after which no commit is restored, as STOPAT takes it, or "". It is only for [Foreign]
+	// backups, and must not change.
+	StopAt string
 	// Round makes the job poll at once whenever it changes. [FollowStatus.Round] shows when that poll has ended.
 	Round string
 	// ShouldRecover is asked after each poll that leaves the database usable, also after one that has failed. If
@@ -46,6 +49,8 @@ type FollowStatus struct {
 	// Usable is true if the database can be recovered as it is. Last is then the newest set that it contains.
 	Usable bool
 	Last   chain.Set
+	// HasStopped is true if the database has reached [Follow.StopAt] inside Last, and takes no more backups.
+	HasStopped bool
 	// PolledAt is when the last poll began, and Round is that of the [Follow] then. Both are zero until a
 	// poll has ended in this run.
 	PolledAt time.Time

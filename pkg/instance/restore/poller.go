@@ -12,6 +12,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/archive"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/chain"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/foreign"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/store"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
@@ -35,6 +36,9 @@ type poller struct {
 	*job
 	source Followed
 	conn   mssql.Conn
+	// stopAt is [Follow.StopAt], and hasStopped is true once the database is known to have reached it.
+	stopAt     string
+	hasStopped bool
 	// lastContinuation is what the last poll has found, including the newer backups that it could not reach.
 	lastContinuation chain.Continuation
 	// logRejected is true if SQL Server has refused a set of a continuation because it does not fit the database.
@@ -51,6 +55,7 @@ func (j *job) followBackups(ctx context.Context) error {
 	for {
 		request, _ := j.follower.readState()
 		poll.source = request.Backups
+		poll.stopAt = request.StopAt
 		j.backups = request.Backups
 
 		began := j.now()
@@ -58,8 +63,8 @@ func (j *job) followBackups(ctx context.Context) error {
 
 		// When the instance manager stops, the downloads stay, so that its next run can resume them.
 		// A cancellation ends ctx too, but then the downloads are deleted.
-		if foreign := j.foreignBackups(); foreign != nil && (ctx.Err() == nil || j.canceled.Err() != nil) {
-			foreign.RemoveDownloads()
+		if imported := j.foreignBackups(); imported != nil && (ctx.Err() == nil || j.canceled.Err() != nil) {
+			imported.RemoveDownloads()
 		}
 
 		if ctx.Err() != nil {
@@ -87,9 +92,9 @@ func (j *job) followBackups(ctx context.Context) error {
 			}
 		}
 
-		if foreign := j.foreignBackups(); foreign != nil {
+		if imported := j.foreignBackups(); imported != nil {
 			// An import fails here if it can no longer get all the backups that it needs.
-			if err := foreign.CheckCanFinish(status); err != nil {
+			if err := imported.CheckCanFinish(status); err != nil {
 				return err
 			}
 		}
@@ -109,9 +114,9 @@ func (j *job) markFollowingComplete(request Follow) error {
 		completed.Broker = new(true)
 	}
 
-	if foreign := j.foreignBackups(); foreign != nil {
+	if imported := j.foreignBackups(); imported != nil {
 		// An import adds its own details to the final report.
-		foreign.Record(&completed.Report)
+		imported.Record(&completed.Report)
 	}
 
 	if err := j.saveNote(completed); err != nil {
@@ -149,7 +154,8 @@ func (p *poller) statusAfter(err error) FollowStatus {
 	following := p.note.Following
 	// The database can be recovered if it has its full backup (Position), and no set is partly applied (Applying).
 	status := FollowStatus{
-		Usable: following.Position != nil && following.Applying == nil,
+		Usable:     following.Position != nil && following.Applying == nil,
+		HasStopped: p.hasStopped,
 		// These describe newer backups that do not continue the database, if there are any.
 		Newer:  p.lastContinuation.Newer,
 		Reason: p.lastContinuation.Reason,
@@ -244,6 +250,10 @@ func (p *poller) applyNewBackups(ctx context.Context) error {
 		}
 	}
 
+	if p.hasStopped, err = p.isStoppedInsideLog(ctx); p.hasStopped || err != nil {
+		return err
+	}
+
 	next, err := p.source.Next(ctx, *following.Position, p.refusedSets)
 	if err != nil {
 		return err
@@ -276,6 +286,19 @@ func (p *poller) applyNewBackups(ctx context.Context) error {
 	}
 
 	return p.restartIfFurther(ctx)
+}
+
+// isStoppedInsideLog reports whether STOPAT has ended the restore before the end of its last log backup. It asks the
+// server, so that the answer also holds after a restart.
+func (p *poller) isStoppedInsideLog(ctx context.Context) (bool, error) {
+	last := &p.note.Following.Position.Last
+	if p.stopAt == "" || last.Kind != chain.Log {
+		return false, nil
+	}
+
+	db, err := findCreatedDatabase(ctx, p.conn, p.note)
+
+	return db != nil && db.redoStart.Less(last.LastLSN), err
 }
 
 // checkAndCreate begins a log-shipping database: it plans from a full backup to the latest time, and restores that
@@ -463,6 +486,11 @@ func (p *poller) checkSteps(ctx context.Context, steps []chain.Step, includeSpac
 // backup set makes a step fail, later polls avoid that set.
 func (p *poller) checkAndApply(ctx context.Context, steps []chain.Step) error {
 	createsDatabase := steps[0].Set.Kind == chain.Full
+
+	steps, tooLate := foreign.StopAt(steps, p.stopAt)
+	if len(tooLate) > 0 {
+		return refusal(tooLate)
+	}
 
 	// Free space is checked only if the steps create the database.
 	err := p.checkSteps(ctx, steps, createsDatabase)

@@ -18,6 +18,8 @@ type ImportTask struct {
 	Path string `json:"path,omitempty"`
 	// Follow keeps the database RESTORING, and applies each new backup until Cutover allows the recovery.
 	Follow bool `json:"follow,omitempty"`
+	// StopAt is the moment after which no commit is restored, as STOPAT takes it. It needs [TaskImportToMoment].
+	StopAt string `json:"stopAt,omitempty"`
 	// ReadAll reads also the files whose names suggest that they are not needed.
 	ReadAll bool `json:"readAll,omitempty"`
 	// TrustNames skips the newer files that are named like the backups of another database.
@@ -29,6 +31,9 @@ type ImportTask struct {
 	EnableBroker bool           `json:"enableBroker,omitempty"`
 	Cutover      *ImportCutover `json:"cutover,omitempty"`
 }
+
+// TaskImportToMoment is a [TaskRestore] with [ImportTask.StopAt], which an older instance manager would ignore.
+const TaskImportToMoment TaskKind = "import-to-moment"
 
 // ImportCutover says when a copy that follows its source is recovered.
 type ImportCutover struct {

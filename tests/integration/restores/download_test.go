@@ -17,6 +17,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/download"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/store/storetest"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/upload"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 	simserver "github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/server"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/support/clients"
@@ -280,27 +281,51 @@ func TestDownload_NamesStayText(t *testing.T) {
 	other.has(name, 0)
 }
 
-func TestDownload_ImportTakesTheFolderUpToTheEndOfItsLastLog(t *testing.T) {
-	t.Parallel()
-	w := newWorld(t, ".D.L..L.L")
-	folder := t.TempDir()
-
-	if planned := w.downloadTo(folder, "orders", w.moments[2]); !planned.StopsInsideLog() {
-		t.Error("the user is not told that an import goes further")
-	}
-
-	choice, err := upload.Choose([]string{folder})
-	w.Must(err)
+// importDownload begins a new server, and returns the task that imports the files of a download there.
+func importDownload(t *testing.T, folder, stopAt string) (*move, ag.RestoreTask) {
+	t.Helper()
 
 	m := &move{world: &world{t: t, memory: storetest.New()}}
 	m.Rig = New(t, m.memory)
 
+	choice, err := upload.Choose([]string{folder})
+	m.Must(err)
+
 	for _, file := range choice.Files {
 		content, err := os.ReadFile(file.Path)
-		w.Must(err)
+		m.Must(err)
 		m.memory.Poke("back/"+file.Name, content)
 	}
 
-	m.await(importOf("back"), done)
-	m.world.has("back", 3)
+	task := importOf("back")
+	task.Import.StopAt = stopAt
+
+	return m, task
+}
+
+func TestDownload_ImportStopsAtTheMoment(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, ".D.L..L.L")
+
+	// The second folder has a log after the one in which the moment lies.
+	exact, longer := t.TempDir(), t.TempDir()
+	stopAt := w.downloadTo(exact, "orders", w.moments[2]).StopAt()
+	w.downloadTo(longer, "orders", time.Time{})
+
+	for _, folder := range []string{exact, longer} {
+		m, task := importDownload(t, folder, stopAt)
+		m.await(task, done)
+		m.has("back", 2)
+	}
+}
+
+func TestDownload_ImportRefusesAMomentBeforeItsDataBackup(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, ".D")
+
+	folder := t.TempDir()
+	w.downloadTo(folder, "orders", time.Time{})
+
+	m, task := importDownload(t, folder, "1999-01-01T00:00:00.000")
+	m.says(m.await(task, refused), "cannot stop at")
 }

@@ -74,11 +74,6 @@ func (o *downloadOptions) newResult(planned *download.Download) downloadResult {
 			" restores it as the user database "+name)
 	}
 
-	if planned.StopsInsideLog() {
-		result.Notes = append(result.Notes,
-			download.ScriptName+" stops at that moment; database import also restores the rest of the last log backup")
-	}
-
 	return result
 }
 

@@ -11,6 +11,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/download"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/kube/factory"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/terminal/arguments"
@@ -58,7 +59,7 @@ suggest older backups or other databases are counted and not read, unless you ad
 database's last backup are read, unless you add --trust-names.
 
 SQL Server may need whole files to read their headers, so a dry run may send them. After Ctrl-C or a broken connection, the same command continues where it stopped.
-With --follow the database stays RESTORING and takes each new backup in the source, until database cutover.`,
+The files of backup download --at are restored up to that moment. With --follow the database stays RESTORING and takes each new backup in the source, until database cutover.`,
 		Example: fmt.Sprintf(`  %[1]s database import demo ./Sales.bak
 
   # One database of a folder with full, differential and log backups, under another name
@@ -124,6 +125,8 @@ type importer struct {
 	objects []v1alpha1.SQLServerDatabase
 	// foundEarlierUpload is true if an earlier command has sent a part of the files.
 	foundEarlierUpload bool
+	// toMoment is the download at whose moment the import stops, or nil.
+	toMoment *download.Download
 	// thumbprints maps each Secret of --certificate-secret that the user may read to its certificate's thumbprint.
 	thumbprints map[string]string
 }

@@ -96,7 +96,7 @@ func (im *importer) checkSecretsAreKept(stored *v1alpha1.DatabaseImportFrom) err
 func (im *importer) uploadID(files []upload.Local) string {
 	idWith := func(secret string) string {
 		return upload.ID(files,
-			strings.Join([]string{im.Namespace, im.Name, im.from.Database, im.newName, secret}, "\x00"))
+			strings.Join([]string{im.Namespace, im.Name, im.from.Database, im.newName, secret}, "\x00")+im.from.StopAt())
 	}
 
 	for i := range im.objects {

@@ -3,11 +3,13 @@ package database
 import (
 	"context"
 	"fmt"
+	"maps"
 	"path/filepath"
 	"slices"
 	"strings"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/download"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/upload"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/terminal/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
@@ -23,26 +25,52 @@ func (im *importer) downloadFolders() (folders []*download.Folder) {
 	return folders
 }
 
-// checkDownloads refuses a download that is not whole. It warns if the download is for a moment at which an import
-// cannot stop.
+// checkDownloads refuses a download that is not whole.
 func (im *importer) checkDownloads(ctx context.Context) error {
-	zone := im.Factory.Clock().Now().Location()
-
 	for _, folder := range im.downloadFolders() {
 		im.progress.Step("checking the download in %s", folder.Path)
 
 		if err := checkDownloadIsWhole(ctx, folder); err != nil {
 			return err
 		}
-
-		if recorded := folder.Recorded; recorded.StopsInsideLog() {
-			im.progress.Warn("%s was downloaded for %s, but an import also restores the later commits until about %s; "+
-				"only its %s stops at that moment", folder.Path, humanize.ExactIn(recorded.Until(), zone),
-				humanize.ExactIn(recorded.LastBackup().Finish, zone), download.ScriptName)
-		}
 	}
 
 	return nil
+}
+
+// findDownloadToMoment returns the download to which the files belong, if it is for a moment inside one of them, and
+// otherwise nil. It goes by the files, so that it does not matter whether they or their folder were named. It refuses
+// other files beside them, for which that moment was not chosen.
+func findDownloadToMoment(files []upload.Local) (*download.Download, error) {
+	byFolder := map[string][]string{}
+	for _, file := range files {
+		path := filepath.Dir(file.Path)
+		byFolder[path] = append(byFolder[path], filepath.Base(file.Path))
+	}
+
+	for _, path := range slices.Sorted(maps.Keys(byFolder)) {
+		folder, err := download.OpenFolder(path)
+		if err != nil || folder.Recorded == nil {
+			continue
+		}
+
+		chosen := slices.DeleteFunc(folder.Recorded.Files(), func(file download.File) bool {
+			return !slices.Contains(byFolder[path], file.Name)
+		})
+
+		switch {
+		case !slices.ContainsFunc(chosen, func(file download.File) bool { return file.PassesMoment }):
+		case len(chosen) < len(files):
+			return nil, exit.Errorf(exit.Refused,
+				"import only the files of that download; for another moment, run backup download again",
+				"cannot import other files together with the download in %s, which stops at %s",
+				path, humanize.Exact(folder.Recorded.Until()))
+		default:
+			return folder.Recorded, nil
+		}
+	}
+
+	return nil, nil
 }
 
 // checkDownloadIsWhole refuses a download with a damaged file, or with a missing one, which would give an earlier state

@@ -15,18 +15,21 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/terminal/exit"
 )
 
-func TestImport_OfADownload_WarnsOfTheMomentAndRefusesAPart(t *testing.T) {
-	t.Parallel()
+const stopAt = "2026-12-17T14:00:00.000"
+
+// downloadToMoment returns the folder of a download that stops inside its log backup, and the content of each file.
+func downloadToMoment(t *testing.T) (_ *download.Folder, content []byte) {
+	t.Helper()
 
 	memory := storetest.New()
-	content := append([]byte("TAPE"), make([]byte, fileBytes-4)...)
+	content = append([]byte("TAPE"), make([]byte, fileBytes-4)...)
 	memory.Poke("sales-k3v9x2/data/a", content)
 	files := []chain.File{{Key: "data/a", Bytes: fileBytes, SHA256: fmt.Sprintf("%x", sha256.Sum256(content))}}
 
 	planned := &download.Download{Request: download.Request{Archive: "sales-k3v9x2", Database: "Shop"}}
 	planned.Plan.Steps = []chain.Step{
 		{Set: chain.Set{Kind: chain.Full, Files: files}},
-		{Set: chain.Set{Kind: chain.Log, Files: files}, StopAt: "2026-12-17T14:00:00.000"},
+		{Set: chain.Set{Kind: chain.Log, Files: files}, StopAt: stopAt},
 	}
 
 	folder := &download.Folder{Path: t.TempDir()}
@@ -34,9 +37,35 @@ func TestImport_OfADownload_WarnsOfTheMomentAndRefusesAPart(t *testing.T) {
 		t.Fatal(err)
 	}
 
+	return folder, content
+}
+
+func TestImport_OfADownload_StopsAtItsMoment(t *testing.T) {
+	t.Parallel()
+
+	folder, _ := downloadToMoment(t)
+	files, _ := filepath.Glob(filepath.Join(folder.Path, "Shop-*"))
+
+	for _, paths := range [][]string{{folder.Path}, files} {
+		w := newUploadFixture(t, goodPlan)
+		command := append([]string{"import"}, paths...)
+
+		w.wants(exit.Refused, append(slices.Clone(command), w.file), "cannot import other files together")
+		w.wants(exit.OK, command, "Shop imported")
+
+		if got := w.object().Spec.ImportFrom.StopAt(); got != stopAt {
+			t.Errorf("the import of %q stops at %q", paths, got)
+		}
+	}
+}
+
+func TestImport_OfADownload_RefusesAPart(t *testing.T) {
+	t.Parallel()
+
+	folder, content := downloadToMoment(t)
 	w := newUploadFixture(t, goodPlan)
 
-	out := w.wants(exit.OK, []string{"import", folder.Path, "--dry-run"}, "2 files", "also restores the later commits")
+	out := w.wants(exit.OK, []string{"import", folder.Path, "--dry-run"}, "2 files", "the moment of the download")
 	if strings.Contains(out, "left out") {
 		t.Errorf("the files of the download get a warning:\n%s", out)
 	}

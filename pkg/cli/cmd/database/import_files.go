@@ -31,6 +31,14 @@ func (im *importer) importFromFiles(ctx context.Context) error {
 		return err
 	}
 
+	if im.toMoment, err = findDownloadToMoment(files); err != nil {
+		return err
+	}
+
+	if im.toMoment != nil {
+		im.from.Upload.StopAt = im.toMoment.StopAt()
+	}
+
 	if err := im.loadAndCheck(ctx); err != nil {
 		return err
 	}

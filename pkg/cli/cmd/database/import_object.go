@@ -185,6 +185,11 @@ func (im *importer) desiredObject(
 		desired.Spec.Name = name // The new object takes the place of the failed one.
 	case im.isSameImport(existing):
 		desired = existing.DeepCopy()
+	case awaitsFiles(existing) && existing.Spec.ImportFrom.StopAt() != im.from.StopAt():
+		err = exit.Errorf(exit.Conflict,
+			fmt.Sprintf("use --new-name, or create that object again with importFrom.upload.stopAt: %q",
+				im.from.StopAt()),
+			"cannot import %s: its object %s does not stop at the moment of these files", printableName, existing.Name)
 	case importPhase(existing) == v1alpha1.RestoreRunning, importPhase(existing) == v1alpha1.RestoreFailed:
 		err = exit.Errorf(exit.Conflict,
 			"use --new-name, or cancel that one: "+im.Command("database cancel", im.Name, name),
@@ -214,6 +219,7 @@ func (im *importer) isSameImport(object *v1alpha1.SQLServerDatabase) bool {
 	switch {
 	// The import has failed, there is none, or it lacks an option that this command asks for.
 	case !isImportRunningOrDone(object),
+		im.from.StopAt() != existing.StopAt(),
 		im.from.EnableBroker && !existing.EnableBroker,
 		isFromSource && im.from.ReadAll && !existing.ReadAll:
 		return false
@@ -247,6 +253,11 @@ func (im *importer) createObject(ctx context.Context, object *v1alpha1.SQLServer
 	if from := dryRunCopy.Spec.ImportFrom; im.from.EnableBroker && from != nil && !from.EnableBroker {
 		return exit.Errorf(exit.Incompatible, im.Factory.Program().CommandWithoutNamespace("upgrade"),
 			"the operator in this cluster is older, and does not know --enable-broker")
+	}
+
+	if dryRunCopy.Spec.ImportFrom.StopAt() != im.from.StopAt() {
+		return exit.Errorf(exit.Incompatible, im.Factory.Program().CommandWithoutNamespace("upgrade"),
+			"the operator in this cluster is older, and cannot stop an import at the moment of a download")
 	}
 
 	if err := im.checkSecretsAreKept(dryRunCopy.Spec.ImportFrom); err != nil {

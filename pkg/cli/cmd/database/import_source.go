@@ -11,6 +11,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/terminal/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/topics/backups"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
 // importFromSource imports a database from an object store, which is an entry of the server's spec.sources. store is
@@ -143,7 +144,10 @@ func (im *importer) addOutcomeToPlan(plan *change.Plan, name string) {
 		plan.Add("result", "%s is restored on %s", printed, im.Name)
 	}
 
-	if !im.from.Follow {
+	if im.toMoment != nil {
+		plan.Add("missing", "what was committed after %s, the moment of the download; logins and jobs",
+			humanize.ExactIn(im.toMoment.Until(), im.Factory.Clock().Now().Location()))
+	} else if !im.from.Follow {
 		plan.Add("missing", "what the other server has committed after its newest backup; its logins and jobs")
 	}
 

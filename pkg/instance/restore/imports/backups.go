@@ -370,8 +370,8 @@ func (b *importBackups) compareWithFiles(
 	b.position.Last = status.Last
 
 	source, _ = b.chooseDatabase()
-	if source == nil {
-		return nil, nil, false
+	if source == nil || status.HasStopped {
+		return source, nil, false
 	}
 
 	position := source.RefreshPosition(*b.position)

@@ -255,6 +255,7 @@ func (m *Importer) askRestorer(imported *entry, task ag.RestoreTask) ag.TaskAnsw
 		Round:         fmt.Sprint(cutoverRoundPrefix(task.Import.Cutover), imported.extraPolls, certificates),
 		ShouldRecover: imported.shouldRecover,
 		EnableBroker:  task.Import.EnableBroker,
+		StopAt:        task.Import.StopAt,
 	})
 	state := imported.shared.snapshot()
 	report := *cmp.Or(answer.Restore, &backup.RestoreReport{})
