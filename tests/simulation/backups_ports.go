@@ -176,6 +176,19 @@ func (m mover) Download(ctx context.Context, want chain.File, file string, progr
 	return m.disk.writeFile(file, content)
 }
 
+// Seal only copies the file, because encryption is random, and a seed must give the same run each time.
+func (m mover) Seal(_ context.Context, file, sealedFile, recipient string) (chain.Sealed, error) {
+	content, err := m.disk.files.ReadFile(file)
+	if err != nil {
+		return chain.Sealed{}, err
+	}
+
+	plain := describeFile(file, content)
+
+	return chain.Sealed{Recipient: recipient, Bytes: plain.Bytes, SHA256: plain.SHA256},
+		m.disk.writeFile(sealedFile, content)
+}
+
 // storeLink is the store as one process reaches it. A request can take effect although its answer is lost.
 type storeLink struct {
 	proc    *proc

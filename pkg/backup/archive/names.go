@@ -69,6 +69,9 @@ var systemDatabases = []string{"master", "model", "msdb"}
 // IsSystem reports whether the database is master, model or msdb.
 func (d Database) IsSystem() bool { return slices.Contains(systemDatabases, d.Name) }
 
+// HoldsServerSecrets reports whether the database is master or msdb, which have the password hashes and the jobs.
+func (d Database) HoldsServerSecrets() bool { return d.Name == "master" || d.Name == "msdb" }
+
 // DatabaseOf returns the database of a set.
 func DatabaseOf(s chain.Set) Database {
 	return Database{Name: s.Database, Family: s.Family, Server: s.Server}

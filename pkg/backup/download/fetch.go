@@ -11,6 +11,7 @@ import (
 	"path/filepath"
 	"strings"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/chain"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/store"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/transfer"
 )
@@ -33,7 +34,7 @@ func (f *Folder) Fetch(ctx context.Context, from store.Store, download *Download
 			return err
 		}
 
-		bytesBefore += file.Bytes
+		bytesBefore += file.Stored.Bytes
 		progress.Report(bytesBefore)
 	}
 
@@ -47,10 +48,21 @@ func (f *Folder) Fetch(ctx context.Context, from store.Store, download *Download
 func (f *Folder) fetchFile(ctx context.Context, from store.Store, file File, progress store.Progress) error {
 	staged := filepath.Join(f.Path, stagingName, file.Name)
 	key := f.Recorded.Request.Archive + "/" + file.Key
-	want := transfer.Content{Bytes: file.Bytes, SHA256: file.SHA256}
 
-	if err := (transfer.Direct{Store: from}).Download(ctx, key, staged, want, progress); err != nil {
+	received := staged
+	if file.IsSealed {
+		received += ".age"
+	}
+
+	if err := (transfer.Direct{Store: from}).Download(ctx, key, received, contentOf(file.Stored), progress); err != nil {
 		return err
+	}
+
+	if file.IsSealed {
+		if err := transfer.Unseal(ctx, received, staged, contentOf(file.File), f.Key...); err != nil {
+			// Without the journal, the next run fetches the file again.
+			return errors.Join(fmt.Errorf("cannot open %s: %w", key, err), os.RemoveAll(received+transfer.JournalSuffix))
+		}
 	}
 
 	// A transfer that resumes does not read its earlier parts again, and they can have changed on this disk.
@@ -65,6 +77,10 @@ func (f *Folder) fetchFile(ctx context.Context, from store.Store, file File, pro
 	}
 
 	return os.Rename(staged, filepath.Join(f.Path, file.Name))
+}
+
+func contentOf(file chain.File) transfer.Content {
+	return transfer.Content{Bytes: file.Bytes, SHA256: file.SHA256}
 }
 
 // isIntact reports whether the file at a path has the size and, if the manifest has one, the SHA-256 of a backup file.

@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 	"time"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/serverset"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/upload"
 )
 
@@ -35,6 +36,8 @@ type Folder struct {
 	Path string
 	// Recorded is the download that was begun in the folder, or nil.
 	Recorded *Download
+	// Key opens the backups that are sealed.
+	Key serverset.Key
 }
 
 // OpenFolder reads a folder, which need not exist, and changes nothing. A folder that is neither empty nor that of a

@@ -31,6 +31,7 @@ const (
 	WebPage
 	Script
 	Text
+	Sealed
 )
 
 // signatures are the bytes that files have at an offset. The first match counts.
@@ -53,6 +54,7 @@ var signatures = []struct {
 	{at: 257, bytes: "ustar", kind: Archive},
 	{at: 0, bytes: "\x01\x0f\x00\x00", kind: DataFile},
 	{at: 0, bytes: "version https://git-lfs.github.com/spec/", kind: GitLFS},
+	{at: 0, bytes: "age-encryption.org/", kind: Sealed},
 }
 
 // Of returns the kind of the file that begins with head, which is [HeadBytes] long or the whole file.
@@ -155,5 +157,6 @@ func (k Kind) Problem() string {
 		WebPage: "is a web page or an XML document, not a backup; if a download saved it, download the backup again",
 		Script:  "is a T-SQL script, not a backup; run it with the verb sql",
 		Text:    "is a text file, not a backup; take a backup with BACKUP DATABASE",
+		Sealed:  "is encrypted with age, as the backups of master and msdb are; the verb backup download decrypts those",
 	}[k]
 }

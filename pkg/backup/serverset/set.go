@@ -176,7 +176,16 @@ func (k Key) Text() string {
 	return strings.Join(lines, "\n")
 }
 
-// Open decrypts the secrets.
+// Opens reports whether one of the keys is the private half of a public key.
+func (k Key) Opens(recipient string) bool {
+	return slices.ContainsFunc(k, func(identity age.Identity) bool {
+		key, ok := identity.(*age.X25519Identity)
+		return ok && key.Recipient().String() == recipient
+	})
+}
+
+// Open decrypts the secrets. It leaves out a password that the key does not open, which was passed on from a set for an
+// earlier key.
 func (s Set) Open(key Key) (Secrets, error) {
 	var secrets Secrets
 	r, err := age.Decrypt(armor.NewReader(strings.NewReader(s.Sealed)), key...)

@@ -192,3 +192,13 @@ func (m childMover) Download(ctx context.Context, key, file string, want Content
 
 	return err
 }
+
+func (m childMover) Seal(ctx context.Context, file, sealedFile, recipient string) (Content, error) {
+	return m.child.runTransfer(ctx, request{
+		Action:     actionSeal,
+		Target:     m.target,
+		File:       file,
+		SealedFile: sealedFile,
+		Recipient:  recipient,
+	}, nil)
+}

@@ -17,6 +17,7 @@ type action string
 const (
 	actionUpload   action = "upload"
 	actionDownload action = "download"
+	actionSeal     action = "seal"
 	actionCancel   action = "cancel"
 )
 
@@ -27,6 +28,9 @@ type request struct {
 	Key    string  `json:"key,omitempty"`
 	File   string  `json:"file,omitempty"`
 	Want   Content `json:"want,omitzero"`
+	// SealedFile and Recipient belong to actionSeal.
+	SealedFile string `json:"sealedFile,omitempty"`
+	Recipient  string `json:"recipient,omitempty"`
 }
 
 type target struct {

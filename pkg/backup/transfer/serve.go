@@ -108,6 +108,8 @@ func (s *server) runTransfer(ctx context.Context, mover Mover, transfer request)
 			content, err = mover.Upload(ctx, transfer.File, transfer.Key, bytesDone.Store)
 		case actionDownload:
 			err = mover.Download(ctx, transfer.Key, transfer.File, transfer.Want, bytesDone.Store)
+		case actionSeal:
+			content, err = mover.Seal(ctx, transfer.File, transfer.SealedFile, transfer.Recipient)
 		default:
 			err = fmt.Errorf("the action %q is unknown", transfer.Action)
 		}

@@ -20,6 +20,8 @@ type Mover interface {
 	// Download copies an object to a file, which appears only when it is complete and is what want describes. A missing
 	// object has [store.ReasonNotFound]; one that is cut short or damaged has [store.ReasonDamaged].
 	Download(ctx context.Context, key, file string, want Content, progress store.Progress) error
+	// Seal encrypts a file for a public recovery key into a second file, and describes the first.
+	Seal(ctx context.Context, file, sealedFile, recipient string) (Content, error)
 }
 
 // Content identifies the bytes of a file.

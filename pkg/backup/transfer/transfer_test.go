@@ -20,6 +20,8 @@ import (
 	"testing/synctest"
 	"time"
 
+	"filippo.io/age"
+
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/store"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/store/storetest"
@@ -342,4 +344,30 @@ func inherit(f *os.File) *os.File {
 	}
 
 	return os.NewFile(uintptr(fd), f.Name())
+}
+
+func TestMover_SealsAFileForOneKey(t *testing.T) {
+	eachMover(t, func(t *testing.T, _ *storetest.Memory, m Mover) {
+		key, _ := age.GenerateX25519Identity()
+		other, _ := age.GenerateX25519Identity()
+		data := bytes.Repeat([]byte("hash"), 1<<19)
+		file := fileOf(t, data)
+
+		plain, err := m.Seal(t.Context(), file, file+".sealed", key.Recipient().String())
+		must(t, err)
+
+		if Unseal(t.Context(), file+".sealed", file+".back", plain, other) == nil {
+			t.Error("another key opens it")
+		}
+
+		if Unseal(t.Context(), file+".sealed", file+".back", Content{Bytes: plain.Bytes}, key) == nil {
+			t.Error("another checksum is accepted")
+		}
+
+		must(t, Unseal(t.Context(), file+".sealed", file+".back", plain, key))
+
+		if back, _ := os.ReadFile(file + ".back"); !bytes.Equal(back, data) {
+			t.Errorf("%d other bytes come back", len(back))
+		}
+	})
 }

@@ -84,7 +84,7 @@ func sectionsByVerb() map[string][]section {
 		"backup create":    {{title: "Backup", flags: "database name keep-until"}},
 		"backup download": {
 			{title: "What to download", flags: "database to at backup replica archive"},
-			{title: "Without a cluster", flags: "store endpoint region addressing-style ca-file"},
+			{title: "Without a cluster", flags: "store endpoint region addressing-style ca-file recovery-key-file"},
 		},
 		"cutover": {
 			{title: "Source", flags: "source-context source-namespace source-name"},

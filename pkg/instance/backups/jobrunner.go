@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/archive"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/chain"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/rules"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
@@ -221,6 +222,10 @@ func (r *jobRunner) draftManifest(db *database, choice rules.Choice) chain.Set {
 
 	if choice.Kind == chain.Log {
 		set.InterimTDE = db.certificatesToName()
+	}
+
+	if archive.DatabaseOf(set).HoldsServerSecrets() {
+		set.Sealed.Recipient = r.policy.Recipient
 	}
 
 	if r.deps.NewestServerSet != nil {

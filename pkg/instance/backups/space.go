@@ -74,6 +74,10 @@ func (w *backupWriter) checkSpace(ctx context.Context, conn mssql.Conn, job *job
 
 	// The backup file and the growth of the log must fit, whether or not they share a volume.
 	need := spool.Need{v1alpha1.VolumeBackup: job.expectedCost.File, v1alpha1.VolumeLog: logGrowth}
+	if job.set.Sealed.Recipient != "" { // While a backup is sealed, the spool has it twice.
+		need[v1alpha1.VolumeBackup] *= 2
+	}
+
 	reserve := spool.Need{v1alpha1.VolumeBackup: job.reserve}
 
 	for _, volume := range []v1alpha1.VolumeKind{

@@ -33,8 +33,21 @@ type spoolFiles struct {
 	folder string
 }
 
-// dataFile returns the name of a backup's file in the spool.
+// dataFile returns the name of a backup's file in the spool. Once the backup is sealed, that is the sealed file.
 func (f *spoolFiles) dataFile(set chain.Set) string {
+	if set.Sealed.SHA256 != "" {
+		return f.sealedFile(set)
+	}
+
+	return f.plainFile(set)
+}
+
+func (f *spoolFiles) sealedFile(set chain.Set) string {
+	return path.Join(f.folder, set.ID+".sealed.bak")
+}
+
+// plainFile returns the name of the file that SQL Server writes.
+func (f *spoolFiles) plainFile(set chain.Set) string {
 	if set.Kind == chain.Log {
 		return path.Join(f.folder, set.ID+".trn")
 	}
@@ -80,7 +93,11 @@ func saveJSON[T chain.Set | chain.Term | archive.Info | int64](disk spool.Disk, 
 // removeBackup deletes the files of a backup. It deletes the manifest last, so that no backup file
 // stays without one.
 func (f *spoolFiles) removeBackup(set chain.Set) {
-	err := f.site.Disk.Remove(f.dataFile(set))
+	err := f.site.Disk.Remove(f.plainFile(set))
+	if err == nil && set.Sealed.Recipient != "" {
+		err = f.site.Disk.Remove(f.sealedFile(set))
+	}
+
 	if err == nil {
 		err = f.site.Disk.Remove(f.manifestFile(set))
 	}

@@ -165,7 +165,14 @@ func (u *uploader) moveToArchive(
 ) error {
 	if len(set.Files) == 0 {
 		key := archive.DataKey(*set)
-		file, err := mover.Upload(ctx, u.site.Disk.Path(u.files.dataFile(*set)), arch.Key(key), progress)
+
+		var file chain.File
+
+		err := u.sealIfRequired(ctx, mover, set)
+		if err == nil {
+			file, err = mover.Upload(ctx, u.site.Disk.Path(u.files.dataFile(*set)), arch.Key(key), progress)
+		}
+
 		if errors.Is(err, fs.ErrNotExist) {
 			u.files.removeBackup(*set)
 		}
@@ -192,6 +199,30 @@ func (u *uploader) moveToArchive(
 	}
 
 	return err
+}
+
+// sealIfRequired replaces the file of a backup that is to be sealed with an encrypted one. The manifest in the spool
+// records that before any upload, because sealing again would give other bytes than the store may already have.
+func (u *uploader) sealIfRequired(ctx context.Context, mover spool.Mover, set *chain.Set) (err error) {
+	if set.Sealed.Recipient == "" || set.Sealed.SHA256 != "" {
+		return nil
+	}
+
+	disk, plainFile, next := u.site.Disk, u.files.plainFile(*set), *set
+
+	next.Sealed, err = mover.Seal(ctx, disk.Path(plainFile), disk.Path(u.files.sealedFile(*set)), set.Sealed.Recipient)
+	if err == nil {
+		err = u.files.saveManifest(next)
+	}
+
+	if err != nil {
+		return fmt.Errorf("seal the backup of %s for the recovery key: %w", set.Database, err)
+	}
+
+	*set = next
+	u.LogOnce("backups: deleting from the spool", disk.Remove(plainFile))
+
+	return nil
 }
 
 // recordUploadResult records the outcome of one backup's upload, and passes it to the requests that wait for it. A

@@ -60,7 +60,7 @@ func (n *node) onVolume(p spool.Ports) spool.Ports {
 	if n.files != nil {
 		p.Disk = memorySpool{n.files}
 		p.Connect = func(backup.Location, backup.Credentials) (spool.Remote, error) {
-			return spool.Remote{Store: n.w.store, Mover: slowMover{n}}, nil
+			return spool.Remote{Store: n.w.store, Mover: slowMover{n: n}}, nil
 		}
 	}
 
@@ -92,8 +92,11 @@ func (m memorySpool) List(folder string) (files []spool.File, _ error) {
 	return files, nil
 }
 
-// slowMover uploads at uploadRate, and starts over after a failure.
-type slowMover struct{ n *node }
+// slowMover uploads at uploadRate, and starts over after a failure. It cannot seal.
+type slowMover struct {
+	spool.Mover
+	n *node
+}
 
 func (m slowMover) Upload(ctx context.Context, file, key string, progress store.Progress) (chain.File, error) {
 	content, err := m.n.files.ReadFile(file)

@@ -11,6 +11,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/archive"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/download"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/serverset"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/store"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/kube/factory"
@@ -31,6 +32,9 @@ type downloadOptions struct {
 	request       download.Request
 	to            string
 	quiet, dryRun bool
+	// keyFile is --recovery-key-file, and keyFromFile its content or nil.
+	keyFile     string
+	keyFromFile serverset.Key
 }
 
 // newDownloadCommand returns the command `backup download`.
@@ -44,6 +48,7 @@ If it is interrupted, the same command continues with the same moment.
 
 It reads only the store, with the keys in the server's Secret. A store inside the cluster is reached through a
 port-forward. With --store it needs no cluster: name an archive in the place of NAME.
+The backups of master and msdb need the recovery key, from the server's Secret or from --recovery-key-file.
 
 ` + backups.AccessHelp,
 		Example: fmt.Sprintf(`  %[1]s backup download demo --database orders --to ./orders
@@ -82,9 +87,11 @@ port-forward. With --store it needs no cluster: name an archive in the place of 
 	flags.StringVar(&o.request.Replica, "replica", "",
 		"Replica whose database to download, if several had one of that name outside the group, such as msdb")
 	flags.StringVar(&o.request.Archive, "archive", "", "Earlier archive of this server; the current one by default")
+	flags.StringVar(&o.keyFile, "recovery-key-file", "",
+		"File with the recovery key, for master and msdb; by default the key in the server's Secret")
 	flags.BoolVarP(&o.quiet, "quiet", "q", false, "Suppress progress output")
 	flags.BoolVar(&o.dryRun, "dry-run", false, "Show what would be downloaded; write nothing")
-	arguments.Once(flags, "database", "archive", "backup")
+	arguments.Once(flags, "database", "archive", "backup", "recovery-key-file")
 
 	complete.Flag(cmd, "at", "latest")
 	complete.Flag(cmd, "backup")
@@ -121,6 +128,12 @@ func (o *downloadOptions) run(ctx context.Context) error {
 		return err
 	}
 
+	if o.keyFile != "" {
+		if o.keyFromFile, err = backups.ReadKeyFile(o.keyFile); err != nil {
+			return err
+		}
+	}
+
 	folder, err := download.OpenFolder(o.to)
 	if err != nil {
 		return err
@@ -151,6 +164,10 @@ func (o *downloadOptions) run(ctx context.Context) error {
 	}
 
 	if err := folder.CheckFreeFor(planned); err != nil {
+		return err
+	}
+
+	if folder.Key, err = o.findKey(ctx, planned.Recipient()); err != nil {
 		return err
 	}
 

@@ -2,9 +2,7 @@ package create
 
 import (
 	"context"
-	"errors"
 	"fmt"
-	"os"
 	"slices"
 	"strings"
 
@@ -18,7 +16,6 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/serverset"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/kube/cluster"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/terminal/arguments"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/terminal/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/terminal/iostreams"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/topics/backups"
@@ -47,9 +44,8 @@ func (o *options) readRestoreFlags() (err error) {
 		return nil
 	}
 
-	if o.recoveryKey, err = readRecoveryKey(o.restoreFlags.KeyFile); err != nil {
-		return exit.With(exit.Usage, "name the file to which you saved the output of backup key",
-			fmt.Errorf("cannot use --recovery-key-file: %w", err))
+	if o.recoveryKey, err = backups.ReadKeyFile(o.restoreFlags.KeyFile); err != nil {
+		return err
 	}
 
 	// If the new server's own backups use a recovery key, they get this one, so that one key opens the old and the new
@@ -72,17 +68,6 @@ func (o *options) readRestoreFlags() (err error) {
 // restoreKeySecretName returns the name of the Secret for a recovery key that the new server needs only
 // for its restore.
 func restoreKeySecretName(server string) string { return server + "-restore-key" }
-
-// readRecoveryKey reads a recovery key from a file. Its errors omit the file's name, in case the user has passed
-// the key itself in its place.
-func readRecoveryKey(file string) (serverset.Key, error) {
-	data, err := arguments.ReadSmallFile(file)
-	if pathErr, ok := errors.AsType[*os.PathError](err); ok {
-		return nil, pathErr.Err
-	}
-
-	return serverset.ParseKey(string(data))
-}
 
 // checkRestore checks the store and the recovery key of a server that is created from backups, and shows the plan of
 // its restore. It does nothing if there is no restore.

@@ -28,6 +28,8 @@ type Mover interface {
 	Upload(ctx context.Context, path, key string, progress store.Progress) (chain.File, error)
 	// Download fails unless the object has the size, and the checksum if that is given.
 	Download(ctx context.Context, object chain.File, path string, progress store.Progress) error
+	// Seal encrypts a file of the spool for a public recovery key, into a second file of the spool.
+	Seal(ctx context.Context, path, sealedPath, recipient string) (chain.Sealed, error)
 }
 
 // Remote is an opened store. Small documents go through Store, and backup files through Mover.
@@ -195,6 +197,11 @@ func (m transferMover) Download(ctx context.Context, object chain.File, path str
 		Bytes:  object.Bytes,
 		SHA256: object.SHA256,
 	}, progress)
+}
+
+func (m transferMover) Seal(ctx context.Context, path, sealedPath, recipient string) (chain.Sealed, error) {
+	plain, err := m.transfer.Seal(ctx, path, sealedPath, recipient)
+	return chain.Sealed{Recipient: recipient, Bytes: plain.Bytes, SHA256: plain.SHA256}, err
 }
 
 // InProcess returns a Remote that uploads and downloads backup files in the calling process. It is for tests.
