@@ -255,10 +255,11 @@ func (m *manager) assembleRestores(deps externalDeps) {
 		RecordLostDatabase: m.databases.RecordLost,
 	})
 	m.restoreTester = restoretest.New(m.Server, restoretest.Deps{
-		Testable:  m.backups.Testable,
-		Databases: m.backups.UserDatabaseCount,
-		Recheck:   m.backups.RecheckFiles,
-		BackUpLog: m.backups.BackUpLog,
+		Testable:     m.backups.Testable,
+		Databases:    m.backups.UserDatabaseCount,
+		Recheck:      m.backups.ReplaceBadBackups,
+		DamagedFiles: m.backups.DamagedFiles,
+		BackUpLog:    m.backups.BackUpLog,
 	})
 	m.replacer = m.newReplacer()
 

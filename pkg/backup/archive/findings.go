@@ -47,6 +47,16 @@ func (f *Findings) AddFile(file chain.File, stored store.Object) {
 	}
 }
 
+// Suspect has the next review download the backup to which a file belongs, because another server has received that
+// file damaged. The key is the store's.
+func (f *Findings) Suspect(key string) {
+	archiveID, fileKey, _ := strings.Cut(key, "/")
+
+	if set, _ := noteAboutFile(chain.File{Key: fileKey}, store.Object{}); set.stem != "" {
+		f.add(archiveID + "/" + set.noteKey(suspectTag))
+	}
+}
+
 func (f *Findings) add(key string) {
 	if f.setState(key, noteUnwritten) {
 		f.OnFinding()

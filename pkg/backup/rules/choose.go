@@ -272,6 +272,8 @@ func (d *Database) NextDataBackup(situation Situation) (Choice, bool) {
 		return d.FullBackup(situation, Scheduled), true
 	case d.System:
 		return Choice{}, false
+	case history.Full.Start.Before(d.FailedTestAt) && !d.FailedTestAt.After(situation.Now):
+		return d.FullBackup(situation, Hole), true
 	case lacksLogChain && situation.Now.Sub(d.ChainRestartedAt) >= minChainRepairInterval:
 		return d.smallestDataBackup(situation, NoLogChain), true
 	case d.needsBackupAfterHole(situation):

@@ -90,6 +90,8 @@ type Database struct {
 	HoleSince time.Time
 	// ObjectLostAt is when one of its objects was last found to be missing from the store.
 	ObjectLostAt time.Time
+	// FailedTestAt is when a restore test last found one of its backups damaged, or could not restore it.
+	FailedTestAt time.Time
 	// RestoredAt is when a restore on this server created it. Its earlier backups belong to another history.
 	RestoredAt time.Time
 	// HoleClosedAt is when a data backup was last taken to close a hole. Restarted is when one was taken to start the

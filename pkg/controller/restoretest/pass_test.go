@@ -60,8 +60,9 @@ type world struct {
 	registry *prometheus.Registry
 	metrics  *metrics.Metrics
 	// answers replace those of instance managers that succeed.
-	answers   map[ag.ProofStep]ag.TaskAnswer
-	rechecked bool
+	answers map[ag.ProofStep]ag.TaskAnswer
+	// recheck is the last request to the source to check its backups.
+	recheck ag.ProofTask
 }
 
 func newWorld(t *testing.T) *world {
@@ -105,7 +106,10 @@ func (w *world) Task(_ context.Context, _ ag.Key, replica string, _ ag.Pod, t ag
 		return ag.TaskAnswer{}, errors.New("the wrong server")
 	}
 
-	w.rechecked = w.rechecked || t.Proof.Step == ag.ProofRecheck
+	if t.Proof.Step == ag.ProofRecheck {
+		w.recheck = *t.Proof
+	}
+
 	if a, ok := w.answers[t.Proof.Step]; ok {
 		return a, nil
 	}
@@ -542,9 +546,32 @@ func TestPass_FailsAtOnceUnlessWaitingCanHelp(t *testing.T) {
 
 		w.restored(r)
 
-		if w.wantEnd(w.after(0), v1alpha1.RestoreTestFailed, "no usable full backup"); !w.rechecked {
+		// An instance manager rejects a task without a marker.
+		if w.wantEnd(w.after(0), v1alpha1.RestoreTestFailed, "no usable full backup"); w.recheck.Marker == "" {
 			t.Error("the source was not told")
 		}
+
+		if len(w.recheck.Databases) != len(r.Databases) {
+			t.Errorf("the source is to back up %+v", w.recheck.Databases)
+		}
+	}
+}
+
+func TestPass_NamesTheDamagedFilesThatASuccessfulTestWentAround(t *testing.T) {
+	t.Parallel()
+
+	w := newWorld(t)
+	w.answers = map[ag.ProofStep]ag.TaskAnswer{ag.ProofCheck: {
+		State:        ag.TaskDone,
+		Proofs:       []backup.Proof{{Name: "hr"}, {Name: "orders"}},
+		DamagedFiles: []string{"archive-1/data/a.bak"},
+	}}
+	w.request()
+	w.after(0)
+	w.restoredAll()
+
+	if w.wantEnd(w.after(0), v1alpha1.RestoreTestSucceeded, ""); len(w.recheck.DamagedFiles) != 1 {
+		t.Errorf("the source was told %+v", w.recheck)
 	}
 }
 

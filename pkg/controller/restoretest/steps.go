@@ -231,7 +231,6 @@ func (p *pass) followRestore(ctx context.Context, instance *v1alpha1.SQLServerIn
 		p.recordProgress(percent)
 		p.setMessage("restoring %s (%d%%)", humanize.Count(len(p.Current.Databases), "database"), percent/10*10)
 	case restore.Reason == v1alpha1.ReasonRestoreIncomplete: // the other databases can still be proven
-		p.requestFileCheck(ctx)
 		p.enterPhase(v1alpha1.RestoreTestChecking, checking)
 	case isPermanentlyBlocked(restore) || p.noteErrorAndCheckIfLasting(describeObstacle(instance)):
 		p.requestFileCheck(ctx)
@@ -249,7 +248,7 @@ func isPermanentlyBlocked(restore *v1alpha1.ServerRestoreStatus) bool {
 // requestFileCheck asks the source to check now that the files of its backups exist, because a restore has had trouble.
 // An error is ignored, because the source also checks them on a schedule.
 func (p *pass) requestFileCheck(ctx context.Context) {
-	_, _ = p.askSource(ctx, ag.ProofTask{Step: ag.ProofRecheck})
+	_, _ = p.askSource(ctx, ag.ProofTask{Step: ag.ProofRecheck, Marker: p.Current.ID})
 }
 
 // describeObstacle says what keeps a restore from finishing. It omits the advice to recreate the instance, because the
@@ -284,13 +283,39 @@ func (p *pass) checkDatabases(ctx context.Context) {
 	case err != nil:
 		p.setMessage("%v", err)
 	case answer.State == ag.TaskDone:
-		p.concludeTest(answer.Proofs, p.instance.Status.Restore)
+		// The temporary instance repeats its answer, so a source that does not respond can be told in a later pass.
+		err := p.reportBadBackups(ctx, answer.DamagedFiles)
+		if err == nil || p.noteErrorAndCheckIfLasting(err.Error()) {
+			p.concludeTest(answer.Proofs, p.instance.Status.Restore)
+		}
 	case answer.State == ag.TaskRunning && answer.Step != ag.StepBeginning:
 		p.recordProgress(answer.Advances)
 		p.setMessage("%s", answer.Step)
 	case answer.State != ag.TaskRunning && p.noteErrorAndCheckIfLasting(answer.Error.Error()):
 		p.failTest(answer.Error.Error())
 	}
+}
+
+// reportBadBackups tells the source which databases were not restored and which files were damaged, if any, so that it
+// replaces those backups.
+func (p *pass) reportBadBackups(ctx context.Context, damagedFiles []string) error {
+	task := ag.ProofTask{Step: ag.ProofRecheck, Marker: p.Current.ID, DamagedFiles: damagedFiles}
+	for _, d := range p.instance.Status.Restore.Databases {
+		if d.State == string(backup.DatabaseFailed) {
+			task.Databases = append(task.Databases, backup.Proof{Name: d.Name})
+		}
+	}
+
+	if len(task.Databases)+len(damagedFiles) == 0 {
+		return nil
+	}
+
+	answer, err := p.askSource(ctx, task)
+	if err == nil && answer.State != ag.TaskDone {
+		return answer.Error
+	}
+
+	return err
 }
 
 func (p *pass) buildProofTask(step ag.ProofStep) ag.ProofTask {

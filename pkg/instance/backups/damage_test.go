@@ -18,6 +18,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/chain"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/store"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/store/storetest"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
 // keysWith returns the keys that contain all the texts.
@@ -369,4 +370,41 @@ func TestDamage_OfAListedManifestIsFoundWithin15Minutes(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestDamage_ThatARestoreTestFinds_IsNotedAndReplacedByAFullBackup(t *testing.T) {
+	inWorld(t, setup{}, func(w *world) {
+		n := w.ready("orders")
+		w.writeFor(startupDelay+5*time.Minute, "orders")
+
+		file := w.ofKind(chain.Full)[0].Files[0]
+		file.Key = archiveID + "/" + file.Key
+		w.flipBit(file.Key, middleByte)
+
+		// The temporary server of a test reads the store as that of another server.
+		source, _ := n.WatchedSite().Connect(backup.Location{S3: &backup.S3{Bucket: "source"}}, backup.Credentials{})
+		_ = source.Mover.Download(w.t.Context(), file, w.t.TempDir()+"/file", nil)
+
+		found := n.prove(ag.ProofCheck, "test").DamagedFiles
+		n.ReplaceBadBackups(ag.ProofTask{Marker: "test", DamagedFiles: found})
+		w.until("a full backup and a note", time.Minute, func() bool {
+			return len(w.ofKind(chain.Full)) == 2 && len(w.keysWith("/damaged/")) == 1
+		})
+		w.healed()
+	})
+}
+
+func TestDamage_ThatKeepsARestoreTestFromRestoring_CausesOneFullBackup(t *testing.T) {
+	inWorld(t, setup{}, func(w *world) {
+		n := w.ready("orders", "stock")
+
+		for range 2 {
+			time.Sleep(startupDelay + time.Minute)
+			n.prove(ag.ProofRecheck, "test", backup.Proof{Name: "orders"})
+		}
+
+		time.Sleep(time.Minute)
+		w.wantData("orders", "FF")
+		w.wantData("stock", "F")
+	})
 }

@@ -43,6 +43,8 @@ type environment struct {
 	mu     sync.Mutex
 	posted []func()
 	wake   local.Wake
+	// damagedFiles has the keys of the files of another server's store that a restore has received damaged.
+	damagedFiles []string
 
 	// Only the loop uses the remaining fields.
 	workers     sync.WaitGroup

@@ -32,6 +32,8 @@ type lossState struct {
 	fileCheckCount  int
 	// lastLoss is the last loss that was found. The database's field Lost has its time.
 	lastLoss error
+	// failedTest identifies the restore test of the database's field FailedTestAt.
+	failedTest string
 }
 
 // checkFiles checks, in a worker, that the store still has the files of a database's newest backup chain. It only
@@ -67,6 +69,36 @@ func (s *Scheduler) RecheckFiles() {
 
 		for _, db := range s.archiver.inventory.databases {
 			db.nextFileCheckAt = 0
+		}
+	})
+}
+
+// ReplaceBadBackups acts on the trouble of a restore test, and does not wait for the result. Besides what
+// [Scheduler.RecheckFiles] does, it downloads the files that the test has found damaged. Their databases, and those
+// that the test could not restore, get a full backup, once for each test.
+func (s *Scheduler) ReplaceBadBackups(test ag.ProofTask) {
+	s.RecheckFiles()
+	s.postToLoop(func() {
+		a := s.archiver
+
+		var damagedFolders []string
+
+		for _, key := range test.DamagedFiles {
+			if arch := a.store.archive; arch != nil && arch.FolderOf(key) != "" {
+				s.findings.Suspect(key)
+				damagedFolders = append(damagedFolders, arch.FolderOf(key))
+			}
+		}
+
+		for _, db := range a.inventory.databases {
+			isUnrestored := slices.ContainsFunc(test.Databases, func(p backup.Proof) bool { return p.Name == db.Name })
+			hasFailed := isUnrestored || slices.Contains(damagedFolders, s.archiveIdentityOf(db).Folder())
+
+			if hasFailed && db.failedTest != test.Marker {
+				db.failedTest = test.Marker
+				db.FailedTestAt = s.now()
+				a.needsReplan = true
+			}
 		}
 	})
 }

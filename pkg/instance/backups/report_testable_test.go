@@ -24,10 +24,11 @@ import (
 func (n *node) prove(step ag.ProofStep, marker string, databases ...backup.Proof) (a ag.TaskAnswer) {
 	n.w.t.Helper()
 	p := restoretest.New(n.server, restoretest.Deps{
-		Testable:  n.Testable,
-		Databases: n.UserDatabaseCount,
-		Recheck:   n.RecheckFiles,
-		BackUpLog: n.BackUpLog,
+		Testable:     n.Testable,
+		Databases:    n.UserDatabaseCount,
+		Recheck:      n.ReplaceBadBackups,
+		DamagedFiles: n.DamagedFiles,
+		BackUpLog:    n.BackUpLog,
 	})
 	ctx, cancel := context.WithCancel(context.Background())
 	var rounds sync.WaitGroup

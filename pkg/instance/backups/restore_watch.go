@@ -5,6 +5,7 @@ package backups
 import (
 	"context"
 	"iter"
+	"slices"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/archive"
@@ -19,8 +20,12 @@ import (
 func (s *Scheduler) WatchedSite() *spool.Site {
 	return s.site.WithConnect(func(location backup.Location, credentials backup.Credentials) (spool.Remote, error) {
 		remote, err := s.site.Connect(location, credentials)
-		if policy := s.site.Policy(); err != nil || policy == nil || policy.Store.Digest() != location.Digest() {
+		if err != nil {
 			return remote, err
+		}
+
+		if policy := s.site.Policy(); policy == nil || policy.Store.Digest() != location.Digest() {
+			return spool.Remote{Store: remote.Store, Mover: sourceMover{Mover: remote.Mover, env: s.environment}}, nil
 		}
 
 		recheck := func(key string) {
@@ -89,4 +94,35 @@ func (m watchedMover) downloadAgain(ctx context.Context, file chain.File, path s
 	}
 
 	return err
+}
+
+// sourceMover is a mover for another server's store. It remembers the files that arrive damaged, so that a restore test
+// can name them to that server, also if other backups have led around them.
+type sourceMover struct {
+	spool.Mover
+	env *environment
+}
+
+func (m sourceMover) Download(ctx context.Context, object chain.File, path string, progress store.Progress) error {
+	const maxFiles = 100
+
+	err := m.Mover.Download(ctx, object, path, progress)
+
+	m.env.mu.Lock()
+	defer m.env.mu.Unlock()
+
+	known := m.env.damagedFiles
+	if store.ReasonOf(err) == store.ReasonDamaged && len(known) < maxFiles && !slices.Contains(known, object.Key) {
+		m.env.damagedFiles = append(m.env.damagedFiles, object.Key)
+	}
+
+	return err
+}
+
+// DamagedFiles returns the keys of the files of another server's store that a restore has received damaged.
+func (s *Scheduler) DamagedFiles() []string {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+
+	return slices.Clone(s.damagedFiles)
 }

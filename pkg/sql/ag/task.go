@@ -208,6 +208,8 @@ type TaskAnswer struct {
 	// Testable and Proofs are the results of the steps of a restore test.
 	Testable []backup.Testable `json:"testable,omitempty"`
 	Proofs   []backup.Proof    `json:"proofs,omitempty"`
+	// DamagedFiles comes with the Proofs of a check. It has the store's keys of the backup files that arrived damaged.
+	DamagedFiles []string `json:"damagedFiles,omitempty"`
 	// TotalDatabases also counts those that are not testable. It is zero before release 0.4.
 	TotalDatabases int `json:"totalDatabases,omitempty"`
 	// Beside is true if the database of a database task is a restored copy for inspection (see [RestoreBeside]).

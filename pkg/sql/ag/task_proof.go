@@ -12,7 +12,8 @@ const (
 	ProofMark ProofStep = "mark"
 	// ProofCheck has the temporary server compare the markers and run DBCC CHECKDB.
 	ProofCheck ProofStep = "check"
-	// ProofRecheck has the source check its files in the store, because a restore has failed. It is answered at once.
+	// ProofRecheck has the source check its files in the store, because a restore has had trouble. The source also
+	// takes a full backup of each of the task's databases, and of those of its damaged files. It is answered at once.
 	ProofRecheck ProofStep = "recheck"
 )
 
@@ -21,6 +22,8 @@ type ProofTask struct {
 	Step      ProofStep      `json:"step"`
 	Marker    string         `json:"marker,omitempty"`
 	Databases []backup.Proof `json:"databases,omitempty"`
+	// DamagedFiles is [TaskAnswer.DamagedFiles], for [ProofRecheck].
+	DamagedFiles []string `json:"damagedFiles,omitempty"`
 	// PhysicalOnly limits DBCC CHECKDB to the physical checks.
 	PhysicalOnly bool `json:"physicalOnly,omitempty"`
 }

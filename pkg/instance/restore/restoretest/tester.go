@@ -18,8 +18,10 @@ import (
 type Deps struct {
 	Testable  func() ([]backup.Testable, error)
 	Databases func() int
-	Recheck   func()
+	Recheck   func(ag.ProofTask)
 	BackUpLog func(ctx context.Context, database string, damaged bool) (chain.Set, error)
+	// DamagedFiles returns the keys of the backup files that this server has received damaged.
+	DamagedFiles func() []string
 }
 
 // Tester carries out the steps of restore tests, one at a time. It is safe for concurrent use.
@@ -50,7 +52,7 @@ func (p *Tester) Ask(request ag.Task) ag.TaskAnswer {
 		found, err := p.deps.Testable()
 		return task.Finished(ag.TaskAnswer{Testable: found, TotalDatabases: p.deps.Databases()}, err)
 	case ag.ProofRecheck:
-		p.deps.Recheck()
+		p.deps.Recheck(*request.Proof)
 		return task.Finished(ag.TaskAnswer{}, nil)
 	case ag.ProofMark, ag.ProofCheck:
 	default:
@@ -86,6 +88,7 @@ func (p *Tester) Loop(ctx context.Context) {
 			answer.Proofs, err = p.markDatabases(ctx, *request.Proof)
 		} else {
 			answer.Proofs, err = p.checkDatabases(ctx, *request.Proof, progress)
+			answer.DamagedFiles = p.deps.DamagedFiles()
 		}
 
 		return task.Finished(answer, err)
