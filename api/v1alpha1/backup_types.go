@@ -81,6 +81,10 @@ type BackupSpec struct {
 	// backups until then. Express and Web cannot do it. Default false.
 	// +optional
 	Encryption bool `json:"encryption,omitempty"`
+	// Whether a server that was recovered from encrypted backups stops encrypting. Without it, such a server encrypts its backups
+	// even if encryption is false. Default false.
+	// +optional
+	IgnoreSourceEncryption bool `json:"ignoreSourceEncryption,omitempty"`
 	// Regular proof that the backups can be restored, on a temporary server.
 	// +optional
 	RestoreTest *RestoreTestSpec `json:"restoreTest,omitempty"`

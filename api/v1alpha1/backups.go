@@ -66,5 +66,9 @@ const (
 // BackupSecretName returns the name of the Secret that passes the store's credentials to a server's instance managers.
 func BackupSecretName(name string) string { return name + "-backup" }
 
+// RestoredPasswordsSecretName returns the name of the Secret in which the passwords of a recovered server wait
+// for their logins. Each key is the name of a SQLServerLogin.
+func RestoredPasswordsSecretName(name string) string { return name + "-restored-passwords" }
+
 // RecoverySecretName returns the name of the Secret with a server's recovery key. The Secret outlives the server.
 func RecoverySecretName(name string) string { return name + "-recovery" }

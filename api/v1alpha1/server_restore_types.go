@@ -116,6 +116,8 @@ type ServerRestoreStatus struct {
 	Archive string `json:"archive,omitempty"`
 	// Moment whose data the databases have, in RFC 3339. A database that cannot stop there has its own.
 	RestoredTo string `json:"restoredTo,omitempty"`
+	// True if the restored backups were encrypted. The server then encrypts its own, unless spec.backup.ignoreSourceEncryption is set.
+	SourceEncrypted bool `json:"sourceEncrypted,omitempty"`
 	// When the first change was made.
 	StartedAt *metav1.Time `json:"startedAt,omitempty"`
 	// When the restore ended.

@@ -63,6 +63,8 @@ type RecoveryReport struct {
 	Total      int   `json:"total,omitempty"`
 	// Certificates counts those that the other replicas need too.
 	Certificates int `json:"certificates,omitempty"`
+	// SourceEncrypts is true if the source was encrypting its backups.
+	SourceEncrypts bool `json:"sourceEncrypts,omitempty"`
 	// Databases has those with problems first.
 	Databases []RecoveredDatabase `json:"databases,omitempty"`
 	// Lacks says what the restore lacks because objects in the store cannot be used. Notes begins with the same texts.

@@ -39,6 +39,9 @@ func shownElsewhere() map[string][2]string {
 			".", "TestAFirstStartOpensAndGetsAKeyOnlyOnceTheStoreHasNoArchive",
 		},
 		"backup.recoveryKeySecretRef.name": {".", "TestANamedRecoveryKeyOpensTheOldBackupsAndSealsTheNewOnes"},
+		"backup.ignoreSourceEncryption": {
+			".", "TestAServerThatIsRecoveredFromEncryptedBackupsGoesOnEncrypting",
+		},
 
 		"storage.dataVolumeSize": {
 			".", "TestVolumesGrowOnlyWhereTheirClassAllowsIt",

@@ -42,6 +42,8 @@ type restoringServer struct {
 	// reports is by replica and step. tasks has the last one of each.
 	reports map[string]backup.RecoveryReport
 	tasks   map[string]ag.RecoverTask
+	// passwords come with each report.
+	passwords map[string]ag.Password
 }
 
 func newRestoringServer(t *testing.T, kind, spec string) *restoringServer {
@@ -106,7 +108,7 @@ func (l *restoringServer) Task(
 	name := replica + " " + string(t.Recover.Step)
 	l.tasks[name] = *t.Recover
 	if r, ok := l.reports[name]; ok {
-		return ag.TaskAnswer{State: ag.TaskRunning, Recovery: &r}, nil
+		return ag.TaskAnswer{State: ag.TaskRunning, Recovery: &r, Passwords: l.passwords}, nil
 	}
 
 	return ag.TaskAnswer{}, errors.New("connection refused")
@@ -366,5 +368,65 @@ func TestTheNameOfABackupReachesTheInstanceManager(t *testing.T) {
 
 	if got := l.tasks["shop-0 restore"].From; got.Backup != "old" || !got.At.Equal(backup.NoMoment()) {
 		t.Errorf("%+v", got)
+	}
+}
+
+func TestARecoveryStoresThePasswordsOfLoginsBeforeTheServerOpens(t *testing.T) {
+	t.Parallel()
+	l := newRestoringServer(t, desired.KindInstance, fromArchive)
+	l.passwords = map[string]ag.Password{"web": "Old;Passw0rd"}
+	l.reports[firstRestore] = restoring(backup.RecoveryDone, backup.DatabaseRestored)
+	l.expect(true, v1alpha1.ReasonServerRestored)
+
+	if secret := l.secret(t, l.ns, "shop-restored-passwords"); secret == nil ||
+		string(secret.Data["web"]) != "Old;Passw0rd" {
+		t.Errorf("the Secret is %+v", secret)
+	}
+}
+
+func TestAServerThatIsRecoveredFromEncryptedBackupsGoesOnEncrypting(t *testing.T) {
+	t.Parallel()
+	l := newRestoringServer(t, desired.KindInstance, fromArchive+", edition: Developer")
+	report := restoring(backup.RecoveryDone, backup.DatabaseRestored)
+	report.SourceEncrypts = true
+	l.reports[firstRestore] = report
+	l.expect(true, v1alpha1.ReasonServerRestored)
+
+	for _, step := range []struct {
+		patch    string
+		encrypts bool
+	}{
+		{patch: `{"spec":{"restoreFrom":null}}`, encrypts: true},
+		{patch: `{"spec":{"backup":{"ignoreSourceEncryption":true}}}`, encrypts: false},
+	} {
+		l.patch(t, l.instance(t, l.ns, "shop"), step.patch)
+		l.step()
+
+		hasCertificatePolicy := l.managerConfig(t, l.ns).Encryption != nil
+		if l.backupPolicy(t, l.ns).Encrypt != step.encrypts || hasCertificatePolicy != step.encrypts {
+			t.Errorf("after %s, the managers have %+v", step.patch, l.managerConfig(t, l.ns))
+		}
+	}
+}
+
+func TestOnlyARecoveryKeyFromAFileCountsAsSaved(t *testing.T) {
+	t.Parallel()
+
+	for _, isCopyOfGenerated := range []bool{false, true} {
+		l := newRestoringServer(t, desired.KindInstance, restoreIfAny)
+
+		data := map[string]string{v1alpha1.RecoveryKeyPrivate: l.key}
+		if isCopyOfGenerated {
+			data[v1alpha1.RecoveryKeyPublic] = "age1"
+		}
+
+		l.createSecret(t, l.ns, "shop-recovery", data)
+		l.reports[firstRestore] = restoring(backup.RecoveryDone, backup.DatabaseRestored)
+		l.expect(true, v1alpha1.ReasonServerRestored)
+
+		saved := l.secret(t, l.ns, "shop-recovery").Annotations[v1alpha1.AnnotationRecoveryKeySaved]
+		if (saved == "true") == isCopyOfGenerated {
+			t.Errorf("a copy of a generated Secret: %t; saved: %q", isCopyOfGenerated, saved)
+		}
 	}
 }

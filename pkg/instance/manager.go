@@ -211,8 +211,9 @@ func (m *manager) assembleBackups() {
 		LoginResourceOf: func(sid string) string {
 			return cmp.Or(m.copier.LoginObjectNameOf(sid), m.recoverer.LoginObjectName(sid))
 		},
-		Restores: func() ag.Restores { return m.Objects.Get().ExtraDatabases() },
-		Closing:  func() *serverset.Closing { return m.closer.Closing() },
+		GeneratedPasswordOf: func(sid string) (ag.Password, bool) { return m.copier.GeneratedPasswordOf(sid) },
+		Restores:            func() ag.Restores { return m.Objects.Get().ExtraDatabases() },
+		Closing:             func() *serverset.Closing { return m.closer.Closing() },
 	})
 	m.backups = backups.NewScheduler(m.Server, m.site, backups.Deps{
 		LeaseState:      m.guard.State,

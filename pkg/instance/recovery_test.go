@@ -257,10 +257,11 @@ func loseServer(t *testing.T) lostServer {
 		}, "ann]e", nil).Text(), tsql.EnableJob("invoices", true))
 
 	web := n.login(ag.LoginTask{
-		Name:       "web",
-		Password:   webPassword,
-		ObjectName: "shop-web",
-		Databases:  []ag.LoginDatabase{{Name: "orders", Roles: []string{"db_datareader"}}},
+		Name:        "web",
+		Password:    webPassword,
+		IsGenerated: true,
+		ObjectName:  "shop-web",
+		Databases:   []ag.LoginDatabase{{Name: "orders", Roles: []string{"db_datareader"}}},
 	})
 	if web.State != ag.TaskDone {
 		t.Fatal(web.Error)
@@ -277,6 +278,12 @@ func loseServer(t *testing.T) lostServer {
 	n.stop()
 	saveNow(t, m, n.store)
 
+	// The newest set is from a run that the operator has not asked about the login yet.
+	local.Sleep(t.Context(), time.Second)
+	n.restart()
+	n.stop()
+	saveNow(t, n.managers[0], n.store)
+
 	return lostServer{store: n.store, key: ag.Password(key.String()), sid: web.Login.SID, lostAt: time.Now()}
 }
 
@@ -287,9 +294,10 @@ func saveNow(t *testing.T, m *manager, s *storetest.Memory) {
 	t.Helper()
 
 	saver := serverbackup.NewSaver(m.Server, serverbackup.Deps{
-		Epoch:           func() int64 { return 0 },
-		LoginResourceOf: m.copier.LoginObjectNameOf,
-		Restores:        func() ag.Restores { return ag.Restores{} },
+		Epoch:               func() int64 { return 0 },
+		LoginResourceOf:     m.copier.LoginObjectNameOf,
+		GeneratedPasswordOf: m.copier.GeneratedPasswordOf,
+		Restores:            func() ag.Restores { return ag.Restores{} },
 	})
 	own, err := m.site.OpenOwnStore()
 	if err == nil {
@@ -303,7 +311,7 @@ func saveNow(t *testing.T, m *manager, s *storetest.Memory) {
 
 	for _, key := range slices.DeleteFunc(s.Keys(), func(key string) bool { return !isSet(key) }) {
 		text, _ := s.Peek(key)
-		for _, secret := range []string{"in the job", `"hash`, "kubectl_mssql", `"sa"`} {
+		for _, secret := range []string{"in the job", `"hash`, "kubectl_mssql", `"sa"`, webPassword} {
 			if strings.Contains(string(text), secret) {
 				t.Errorf("%s shows %s", key, secret)
 			}
@@ -330,6 +338,7 @@ func TestRecovery(t *testing.T) {
 		"a volume grows for the databases":                       volumeGrows,
 		"a named backup has no later rows":                       namedComesBack,
 		"a group takes the restored databases without a person":  groupComesBack,
+		"generated passwords return only to the same server":     passwordsComeBack,
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -360,6 +369,28 @@ func rebuildComesBack(t *testing.T, lost lostServer) {
 	n.restart()
 	n.recover(0, task, backup.RecoveryDone)
 	n.expect(map[string]string{"SELECT COUNT(*) FROM stock.dbo.t": "2", jobEnabled: "1"})
+}
+
+func passwordsComeBack(t *testing.T, lost lostServer) {
+	t.Helper()
+
+	for name, c := range map[string]struct {
+		change func(*managerFixture)
+		want   ag.Password
+	}{
+		"the same server":   {change: func(*managerFixture) {}, want: webPassword},
+		"another name":      {change: func(b *managerFixture) { b.m.Config.Name = "copy" }},
+		"another namespace": {change: func(b *managerFixture) { b.m.Config.Namespace = "test" }},
+	} {
+		n := startNewServers(t, lost.store, 1, nil, c.change)
+		n.recover(0, lost.task(), backup.RecoveryDone)
+
+		if got := n.managers[0].recoverer.Ask(lost.task()).Passwords["shop-web"]; got != c.want {
+			t.Errorf("%s gets the password %q", name, string(got))
+		}
+
+		n.stop()
+	}
 }
 
 func TestRebuild_TakesOnlyAnAnswerOfTheStoreForNoArchive(t *testing.T) {

@@ -49,6 +49,7 @@ func (c *candidate) applyPlan(plan archive.Plan, targetTime time.Time) {
 		c.LogBytes = max(c.LogBytes, step.Set.LogBytes)
 		c.Encrypted = c.Encrypted || step.Set.TDE != "" || step.Set.Encryptor != ""
 		c.endsWithLog = step.Set.Kind == chain.Log
+		c.EndsEncrypted = step.Set.Encryptor != ""
 		c.lastSet = step.Set
 	}
 

@@ -1,7 +1,9 @@
 package serverplan
 
 import (
+	"cmp"
 	"context"
+	"encoding/hex"
 	"errors"
 	"fmt"
 	"slices"
@@ -22,6 +24,21 @@ type Objects struct {
 	Time time.Time
 	// Secrets is empty without the recovery key.
 	Secrets serverset.Secrets
+}
+
+// GeneratedPasswords returns the passwords that the operator had generated, by the name of their SQLServerLogin. It
+// leaves out one that its login no longer had, so that a password that was replaced never comes back.
+func (o Objects) GeneratedPasswords() map[string]ag.Password {
+	passwords := map[string]ag.Password{}
+
+	for sid, password := range o.Secrets.Passwords {
+		hash, err := hex.DecodeString(cmp.Or(o.Secrets.Inside.Hashes[sid], o.Secrets.Hashes[sid]))
+		if name := o.Objects[sid]; err == nil && name != "" && ag.PasswordHash(hash).Matches(string(password)) {
+			passwords[name] = password
+		}
+	}
+
+	return passwords
 }
 
 // ReadObjects reads the logins, jobs and certificates that a stored plan refers to. setKey is their key in the archive,

@@ -42,6 +42,8 @@ func (r *Request) lacksKey() bool { return r.Key == nil && !r.ServerHasKey }
 // Plan is what a recovery does. It has no secret. The instance manager stores it as JSON.
 type Plan struct {
 	Archive string `json:"archive"`
+	// IsOwnArchive is true if a server with the namespace and the name of the new one has written it.
+	IsOwnArchive bool `json:"isOwnArchive,omitempty"`
 	// Until is the common moment of the databases. One that cannot stop there has an earlier or a later one.
 	Until time.Time `json:"until"`
 	// Set is the key of the logins and jobs in the archive, or empty if it has none.
@@ -76,6 +78,8 @@ type Database struct {
 	Owner   string `json:"owner,omitempty"`
 	// Encrypted is true if it needs a certificate.
 	Encrypted bool `json:"encrypted,omitempty"`
+	// EndsEncrypted is true if SQL Server has encrypted its last backup.
+	EndsEncrypted bool `json:"endsEncrypted,omitempty"`
 	// Failure says why it cannot be restored, or is empty.
 	Failure string `json:"failure,omitempty"`
 }
@@ -88,6 +92,11 @@ func (p Plan) Bytes() (backups, files int64) {
 	}
 
 	return backups, files
+}
+
+// SourceEncrypts reports whether the source was encrypting its backups at the restored moment.
+func (p Plan) SourceEncrypts() bool {
+	return slices.ContainsFunc(p.Databases, func(d Database) bool { return d.EndsEncrypted })
 }
 
 // LogBytes is the part of the restored files that the log files have.
@@ -158,6 +167,8 @@ func Make(ctx context.Context, from store.Store, request Request) (Plan, Objects
 	}
 
 	p := planner{archive: opened, request: request, Plan: Plan{Archive: chosen.ID}}
+	p.IsOwnArchive = opened.Info().Namespace == request.Namespace && opened.Info().Name == request.Name
+
 	planDatabases := p.planFromNewestBackups
 	if request.Backup != "" {
 		if err := p.loadNamedBackup(ctx); err != nil {
@@ -177,6 +188,10 @@ func Make(ctx context.Context, from store.Store, request Request) (Plan, Objects
 
 	if err := p.noteNewerServersWithoutBackups(ctx, from, all, chosen); err != nil {
 		return Plan{}, Objects{}, err
+	}
+
+	if p.IsOwnArchive && request.Key != nil && len(p.objects.Objects) > 0 && len(p.objects.Secrets.Passwords) == 0 {
+		p.addNote("the backups have no generated passwords, so a SQLServerLogin without its Secrets gets a new one")
 	}
 
 	p.noteContainment()

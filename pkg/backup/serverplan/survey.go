@@ -121,6 +121,7 @@ func (p Plan) CompareWithEarlier(objects Objects, earlier Database) (current Dat
 	if hasBackups {
 		earlier.Owner = current.Owner
 		earlier.Outside = current.Outside
+		earlier.EndsEncrypted = current.EndsEncrypted
 	}
 
 	return earlier, false

@@ -9,6 +9,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"slices"
 	"strings"
 
@@ -49,6 +50,9 @@ type Set struct {
 	// Sealed is the [Secrets], encrypted for Recipient, in the text form of age.
 	Recipient string `json:"recipient,omitempty"`
 	Sealed    string `json:"sealed,omitempty"`
+	// SealedPasswords is [Secrets.Passwords]. Each is encrypted on its own, so that a server that has just started can
+	// pass on those of the previous set without knowing them.
+	SealedPasswords map[string]string `json:"sealedPasswords,omitempty"`
 }
 
 // Database is a user database of the server.
@@ -72,6 +76,8 @@ type Secrets struct {
 	Jobs         []ag.Job          `json:"jobs,omitempty"`
 	Certificates []Certificate     `json:"certificates,omitempty"`
 	Inside       InsideSecrets     `json:"inside,omitzero"`
+	// Passwords has, by SID, the passwords that the operator has generated for declared logins.
+	Passwords map[string]ag.Password `json:"passwords,omitempty"`
 }
 
 // Format implements fmt.Formatter.
@@ -95,21 +101,25 @@ func Encode(set Set, secrets Secrets) ([]byte, error) {
 		return nil, errors.New("the backup policy has no valid public recovery key")
 	}
 
-	var sealed strings.Builder
+	passwords := secrets.Passwords
+	secrets.Passwords = nil
 
-	armored := armor.NewWriter(&sealed)
-	encrypter, err := age.Encrypt(armored, recipient)
-	if err == nil {
-		err = errors.Join(json.NewEncoder(encrypter).Encode(secrets), encrypter.Close(), armored.Close())
+	if set.Sealed, err = seal(secrets, recipient); err != nil {
+		return nil, err
 	}
 
-	if err != nil {
-		return nil, fmt.Errorf("encrypt passwords, jobs and certificates: %w", err)
+	sealedPasswords := map[string]string{}
+	maps.Copy(sealedPasswords, set.SealedPasswords)
+
+	for sid, password := range passwords {
+		if sealedPasswords[sid], err = seal(password, recipient); err != nil {
+			return nil, err
+		}
 	}
 
 	// The readable part gets only counts and thumbprints of the secrets, and no password hashes.
 	set.FormatVersion = FormatVersion
-	set.Sealed = sealed.String()
+	set.SealedPasswords = sealedPasswords
 	set.Jobs = len(secrets.Jobs) + len(secrets.Inside.Jobs)
 	set.Certificates = len(secrets.Certificates)
 	set.Logins = withoutHashes(set.Logins)
@@ -126,6 +136,23 @@ func Encode(set Set, secrets Secrets) ([]byte, error) {
 	data, err := json.MarshalIndent(set, "", " ")
 
 	return append(data, '\n'), err
+}
+
+// seal returns a value as JSON, encrypted in the text form of age.
+func seal[T Secrets | ag.Password](value T, recipient age.Recipient) (string, error) {
+	var sealed strings.Builder
+
+	armored := armor.NewWriter(&sealed)
+	encrypter, err := age.Encrypt(armored, recipient)
+	if err == nil {
+		err = errors.Join(json.NewEncoder(encrypter).Encode(value), encrypter.Close(), armored.Close())
+	}
+
+	if err != nil {
+		return "", fmt.Errorf("encrypt passwords, jobs and certificates: %w", err)
+	}
+
+	return sealed.String(), nil
 }
 
 func withoutHashes(logins []ag.Login) []ag.Login {
@@ -187,10 +214,27 @@ func (k Key) Opens(recipient string) bool {
 // Open decrypts the secrets. It leaves out a password that the key does not open, which was passed on from a set for an
 // earlier key.
 func (s Set) Open(key Key) (Secrets, error) {
-	var secrets Secrets
-	r, err := age.Decrypt(armor.NewReader(strings.NewReader(s.Sealed)), key...)
+	secrets, err := unseal[Secrets](s.Sealed, key)
+	if err != nil || len(s.SealedPasswords) == 0 {
+		return secrets, err
+	}
+
+	secrets.Passwords = map[string]ag.Password{}
+	for sid, sealed := range s.SealedPasswords {
+		if password, err := unseal[ag.Password](sealed, key); err == nil {
+			secrets.Passwords[sid] = password
+		}
+	}
+
+	return secrets, nil
+}
+
+// unseal is the reverse of seal.
+func unseal[T Secrets | ag.Password](sealed string, key Key) (T, error) {
+	var value, none T
+	r, err := age.Decrypt(armor.NewReader(strings.NewReader(sealed)), key...)
 	if _, wrong := errors.AsType[*age.NoIdentityMatchError](err); wrong {
-		return secrets, ErrWrongKey
+		return none, ErrWrongKey
 	}
 
 	var plain bytes.Buffer
@@ -198,9 +242,9 @@ func (s Set) Open(key Key) (Secrets, error) {
 		_, err = plain.ReadFrom(r)
 	}
 
-	if err != nil || json.Unmarshal(plain.Bytes(), &secrets) != nil {
-		return Secrets{}, ErrDamaged // the decoder's error can quote a secret
+	if err != nil || json.Unmarshal(plain.Bytes(), &value) != nil {
+		return none, ErrDamaged // the decoder's error can quote a secret
 	}
 
-	return secrets, nil
+	return value, nil
 }

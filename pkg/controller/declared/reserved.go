@@ -87,6 +87,7 @@ func (r *Reserved) reserveSecretsOfServer(server string, shared *v1alpha1.Server
 	// Reserve the operator's own Secrets by name, because a person may have restored them without its label.
 	r.reserveKeys(server, v1alpha1.OperatorSecretName(server))
 	r.reserveKeys(server, v1alpha1.CASecretName(server))
+	r.reserveKeys(server, v1alpha1.RestoredPasswordsSecretName(server))
 	r.reserveKeys(server, v1alpha1.RecoverySecretName(server), v1alpha1.RecoveryKeyPrivate)
 
 	if shared.ActiveDirectory != nil {

@@ -42,6 +42,11 @@ func (s Server) BackupSecret(credentials []byte) *corev1.Secret {
 	})
 }
 
+// RestoredPasswordsSecret passes the passwords that a recovery has brought back to the reconciler of logins.
+func (s Server) RestoredPasswordsSecret(byLogin map[string][]byte) *corev1.Secret {
+	return s.newSecret(v1alpha1.RestoredPasswordsSecretName(s.Name), s.Labels(), byLogin)
+}
+
 // RecoverySecret holds the recovery key. It has no owner reference, because the backups outlive the
 // resource. No pod mounts it.
 func (s Server) RecoverySecret(private, public string) *corev1.Secret {

@@ -79,6 +79,10 @@ func (r *Reconciler) loadPasswords(
 		return passwords, problem, err
 	}
 
+	if err := r.forgetRestoredPassword(ctx, login); err != nil {
+		return passwords, nil, err
+	}
+
 	// The origin is the user's Secret that the password has come from, if there is one.
 	passwords.originSecret = passwordOrigin(login, secret)
 	if why := whyNotSharable(login, secret); why != "" {
@@ -158,7 +162,7 @@ func (r *Reconciler) loadPasswordSecret(
 			name), nil
 	}
 
-	password, err := r.firstPassword(connection)
+	password, err := r.firstPassword(ctx, login, connection)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -226,10 +230,23 @@ func (r *Reconciler) secretsHaveSamePassword(ctx context.Context, login *v1alpha
 }
 
 // firstPassword returns the password for a new password Secret. If the connection Secret has one, the password Secret
-// was lost and gets that password back. Otherwise the password is random.
-func (r *Reconciler) firstPassword(connection *corev1.Secret) ([]byte, error) {
+// was lost and gets that password back. Otherwise it is the one that a recovery has brought back, or a random one.
+func (r *Reconciler) firstPassword(
+	ctx context.Context,
+	login *v1alpha1.SQLServerLogin,
+	connection *corev1.Secret,
+) ([]byte, error) {
 	if connection != nil && len(connection.Data[keyPassword]) > 0 {
 		return connection.Data[keyPassword], nil
+	}
+
+	restored, err := readRestoredPasswords(ctx, r.Live, login)
+	if err != nil {
+		return nil, err
+	}
+
+	if password := restored.Data[login.Name]; len(password) > 0 {
+		return password, nil
 	}
 
 	fresh, err := r.NewPassword()

@@ -263,6 +263,7 @@ func buildLoginTask(login *v1alpha1.SQLServerLogin, server declared.Server, pass
 	return ag.LoginTask{
 		Name:              login.LoginName(),
 		Password:          passwords.wanted,
+		IsGenerated:       passwords.passwordSecret != nil && passwords.originSecret == "",
 		EarlierPasswords:  passwords.earlier,
 		SID:               login.Status.SID,
 		PasswordRequested: passwords.rotating,

@@ -30,7 +30,7 @@ func (r *Runner) phaseConfiguration(ctx context.Context, sc *scope.Scope) error 
 // unchanged until the group is resumed and phaseConfiguration writes the whole file.
 func (r *Runner) phasePause(ctx context.Context, sc *scope.Scope) error {
 	// Only the file of a group with cluster type EXTERNAL, or of a server with encryption, gets the mark.
-	if !sc.Paused || (!sc.Server.IsClusterTypeExternal() && !sc.Server.Spec.Encrypts()) {
+	if !sc.Paused || (!sc.Server.IsClusterTypeExternal() && !sc.Server.Encrypts()) {
 		return nil
 	}
 

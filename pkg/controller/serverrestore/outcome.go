@@ -172,6 +172,7 @@ func (p pass) recordProgress(report backup.RecoveryReport) {
 
 	status.Archive = report.Archive
 	status.RestoredTo = formatTime(report.Until)
+	status.SourceEncrypted = report.SourceEncrypts
 	status.StartedAt = new(metav1.NewTime(report.Started.Truncate(time.Second)))
 	status.Bytes = report.Bytes
 	status.TotalBytes = report.TotalBytes
@@ -193,6 +194,11 @@ func (p pass) recordProgress(report backup.RecoveryReport) {
 	*p.lacks = report.Lacks
 
 	notes := slices.Clone(report.Lacks)
+	if spec := p.server.Spec; status.SourceEncrypted && spec.Backup.Managed() && !server.CanInheritEncryption(spec) {
+		notes = append(notes, "the source encrypted its backups, and this server does not, "+
+			"because of its edition or of spec.backup.ignoreSourceEncryption")
+	}
+
 	if status.Rebuild {
 		notes = append(notes, p.notesOfRebuild(report.Archive)...)
 	}

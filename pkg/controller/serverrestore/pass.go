@@ -302,6 +302,8 @@ func (p pass) readRecoveryKey(ctx context.Context, name string) (ag.Password, er
 		}}
 	}
 
+	p.markSavedIfSupplied(ctx, &secret)
+
 	return ag.Password(key.Text()), nil
 }
 
@@ -332,7 +334,7 @@ func (p pass) sendTask(ctx context.Context, replica string, task ag.RecoverTask)
 		return backup.RecoveryReport{}, fmt.Errorf("%s refuses the restore: %s", replica, why.Error())
 	}
 
-	return *answer.Recovery, nil
+	return *answer.Recovery, p.keepPasswords(ctx, answer.Passwords)
 }
 
 // keyError is a fault of the Secret with the recovery key, which a person must correct.

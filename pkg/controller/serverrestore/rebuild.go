@@ -17,7 +17,7 @@ import (
 // notesOfRebuild returns what a person must know of a rebuild from this archive.
 func (p pass) notesOfRebuild(archive string) []string {
 	notes := []string{
-		"the certificate authority and the passwords that the operator generated are new, " +
+		"the certificate authority and the generated passwords of sa and the monitoring login are new, " +
 			"unless you have brought their Secrets back",
 	}
 	if unused := p.server.DescribeUnfitAnnotation(v1alpha1.AnnotationRestoreArchive, archive); unused != "" {

@@ -104,6 +104,7 @@ backup:
   recoveryKeySecretRef: {name: key-one}
   ifArchiveExists: StartEmpty
   encryption: true
+  ignoreSourceEncryption: true
   restoreTest: {schedule: "0 1 * * 6", maxSize: 1Gi, storageClassName: one, serviceAccountName: one, physicalOnly: true, timeoutSeconds: 1000}
 encryption: {databases: [one], certificateSecretRef: {name: encryption-one}}
 nodeLoss: {action: Wait, afterSeconds: 30}

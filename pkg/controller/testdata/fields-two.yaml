@@ -102,6 +102,7 @@ backup:
   recoveryKeySecretRef: {name: key-two}
   ifArchiveExists: Wait
   encryption: false
+  ignoreSourceEncryption: false
   restoreTest: {schedule: "0 2 * * 6", maxSize: 2Gi, storageClassName: two, serviceAccountName: two, physicalOnly: false, timeoutSeconds: 2000}
 encryption: {databases: [two], certificateSecretRef: {name: encryption-two}}
 nodeLoss: {action: Move, afterSeconds: 90}

@@ -15,7 +15,7 @@ func EncryptionOf(view server.View) *ag.EncryptionPolicy {
 	spec := view.ServerSpec()
 	status := cmp.Or(view.Status().Encryption, &v1alpha1.EncryptionStatus{})
 
-	if !spec.Encrypts() || view.Restoring() {
+	if !view.Encrypts() || view.Restoring() {
 		return nil
 	}
 

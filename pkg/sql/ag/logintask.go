@@ -21,6 +21,8 @@ type LoginTask struct {
 	Name string `json:"name"`
 	// Password is the password that the login has afterwards.
 	Password Password `json:"password,omitempty"`
+	// IsGenerated is true if the operator has generated Password. Only then do the backups keep it.
+	IsGenerated bool `json:"generated,omitempty"`
 	// EarlierPasswords are passwords that the login may still have. An existing login counts as the application's if it
 	// has one of them, or Password. No other login is changed.
 	EarlierPasswords []Password `json:"earlier,omitempty"`

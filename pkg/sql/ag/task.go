@@ -203,6 +203,8 @@ type TaskAnswer struct {
 	Replace *ReplaceReport `json:"replace,omitempty"`
 	// Recovery is the progress of the recovery of the whole server.
 	Recovery *backup.RecoveryReport `json:"recovery,omitempty"`
+	// Passwords are the generated passwords that the recovery has brought back, by the name of their SQLServerLogin.
+	Passwords map[string]Password `json:"passwords,omitempty"`
 	// Advances rises while the checks of a restore test make progress.
 	Advances int64 `json:"advances,omitempty"`
 	// Testable and Proofs are the results of the steps of a restore test.

@@ -81,7 +81,14 @@ func (o *configureOptions) run(ctx context.Context, result *change.Result) error
 	}
 
 	server := backups.Of(&o.Call)
-	oldPolicy := server.Spec.Backup
+
+	// An inherited encryption is treated like a declared one, and is written into the spec with the change.
+	oldSpec := server.Spec.DeepCopy()
+	if o.InheritsEncryption() {
+		oldSpec.Backup.Encryption = true
+	}
+
+	oldPolicy := oldSpec.Backup
 
 	newPolicy, err := o.policy.Apply(o.Name, oldPolicy)
 	if err != nil {
@@ -90,7 +97,7 @@ func (o *configureOptions) run(ctx context.Context, result *change.Result) error
 
 	newSpec := server.Spec.DeepCopy()
 	newSpec.Backup = newPolicy
-	if err := o.policy.ApplyEncryption(newSpec); err != nil {
+	if err := o.policy.ApplyEncryption(newSpec, o.InheritsEncryption()); err != nil {
 		return err
 	}
 
@@ -131,7 +138,7 @@ func (o *configureOptions) run(ctx context.Context, result *change.Result) error
 	plan := planPolicyChange(server, newPolicy, warnings, o.describeNeededRestart(ctx, server, newPolicy))
 	o.planExclusions(ctx, plan)
 	o.planKeep(ctx, plan, server, newPolicy)
-	o.planEncryption(ctx, plan, server.Spec, newSpec, newStore)
+	o.planEncryption(ctx, plan, oldSpec, newSpec, newStore)
 
 	if warning := backups.DescribeUnscheduledKeep(newSpec, o.Factory.Clock().Now()); warning != "" {
 		plan.Add("risk", "%s", warning)

@@ -374,3 +374,17 @@ func TestEncryption_Rotate(t *testing.T) {
 		}
 	}
 }
+
+func TestEncryption_ThatIsInheritedCanBeTurnedOff(t *testing.T) {
+	t.Parallel()
+
+	heir := &v1alpha1.SQLServerInstance{ObjectMeta: named("heir")}
+	heir.Spec.Backup = policy()
+	heir.Status.Restore = &v1alpha1.ServerRestoreStatus{Phase: v1alpha1.ServerRestoreDone, SourceEncrypted: true}
+
+	a := cluster(t, nil)
+	a.Add(t, heir)
+
+	run(t, a, "backup configure heir --encrypt-backups=false --dry-run -o json").
+		want(t, exit.OK, `"ignoreSourceEncryption": true`, "not encrypted")
+}

@@ -125,8 +125,10 @@ func (o *options) completeFromFlags(name string) error {
 		return err
 	}
 
+	const mayInherit = true // Any new server can turn out to have earlier backups.
+
 	spec := &v1alpha1.ServerSpec{Edition: v1alpha1.Edition(o.settings.Edition), Backup: policy}
-	if err := o.policyFlags.ApplyEncryption(spec); err != nil {
+	if err := o.policyFlags.ApplyEncryption(spec, mayInherit); err != nil {
 		return err
 	}
 

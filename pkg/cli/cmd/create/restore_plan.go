@@ -85,11 +85,27 @@ func (o *options) showPlan(ctx context.Context, kube client.Reader) error {
 		return err
 	}
 
+	if plan.SourceEncrypts() {
+		o.inheritEncryption()
+	}
+
 	if o.quiet {
 		return nil
 	}
 
 	return o.printPlan(plan, objects)
+}
+
+// inheritEncryption writes into the manifest that the new server encrypts its backups, as its source did. The operator
+// would do so anyway, but the checks of the recovery key go by the manifest.
+func (o *options) inheritEncryption() {
+	policy := o.settings.Backup
+
+	if server.CanInheritEncryption(&v1alpha1.ServerSpec{Edition: v1alpha1.Edition(o.settings.Edition), Backup: policy}) {
+		policy.Encryption = true
+	} else if policy.Managed() && !policy.IgnoreSourceEncryption {
+		o.printWarning("the source encrypts its backups, and the edition %s cannot", o.settings.Edition)
+	}
 }
 
 // probeStore sends one request to find out whether this machine can read the store.
@@ -170,15 +186,6 @@ func (o *options) printPlan(plan serverplan.Plan, objects serverplan.Objects) er
 			o.printWarning("%s cannot be restored, so the server will wait for your decision: %s",
 				backups.Printable(database.Name), backups.Printable(database.Failure))
 		}
-	}
-
-	sourceIsEncrypted := slices.ContainsFunc(plan.Databases, func(database serverplan.Database) bool {
-		return database.Encrypted
-	})
-	if policy := o.settings.Backup; policy.Managed() && !policy.Encrypts() && sourceIsEncrypted {
-		o.printWarning("the source has encrypted backups or TDE; without --encrypt-backups, " +
-			"the new backups are encrypted " +
-			"only by TDE, where a database has it")
 	}
 
 	for _, note := range o.takeNewNotes(plan.Notes) {

@@ -244,25 +244,25 @@ func TestRestore_EncryptsAtOnceOnlyWithTheKeyThatTheUserHas(t *testing.T) {
 	}
 }
 
-func TestRestore_WarnsIfEncryptionWouldEnd(t *testing.T) {
+func TestRestore_FromEncryptedBackups_GoesOnEncryptingIfItCan(t *testing.T) {
 	t.Parallel()
 
-	for _, c := range []struct{ source, own, warns bool }{
-		{source: true, own: false, warns: true},
-		{source: true, own: true, warns: false},
-		{source: false, own: false, warns: false},
+	for _, c := range []struct {
+		edition                  string
+		ignores, encrypts, warns bool
+	}{
+		{edition: "Developer", encrypts: true},
+		{edition: "Developer", ignores: true},
+		{edition: "Express", warns: true},
 	} {
 		streams, _, _, errOut := iostreams.Test()
-		o := &options{factory: factory.New(genericclioptions.NewConfigFlags(true), "m"), streams: streams}
-		at := v1alpha1.StoreSpec{S3: &v1alpha1.S3StoreSpec{Bucket: "sql"}}
-		o.settings.Backup = &v1alpha1.BackupSpec{Store: &at, Encryption: c.own}
-		o.settings.RestoreFrom = &v1alpha1.ServerRestoreFrom{Store: at}
-		must(t, o.printPlan(serverplan.Plan{
-			Databases: []serverplan.Database{{Name: "a", Encrypted: c.source}},
-		}, serverplan.Objects{}))
+		o := &options{streams: streams}
+		o.settings.Edition = c.edition
+		o.settings.Backup = &v1alpha1.BackupSpec{IgnoreSourceEncryption: c.ignores}
+		o.inheritEncryption()
 
-		if strings.Contains(errOut.String(), "--encrypt-backups") != c.warns {
-			t.Errorf("%+v: %s", c, errOut)
+		if o.settings.Backup.Encryption != c.encrypts || (errOut.Len() > 0) != c.warns {
+			t.Errorf("%+v: encryption is %t: %s", c, o.settings.Backup.Encryption, errOut)
 		}
 	}
 }

@@ -174,7 +174,7 @@ func (r *restore) describeTDE(userPlan *change.Plan, plan backup.RestorePlan, ou
 
 	// No warning is needed if encryption began before the restored moment. With encrypted backups that time proves
 	// nothing, because it can be earlier than TDE.
-	if wantsTDE && !spec.Backup.Encrypts() {
+	if wantsTDE && !r.EncryptsBackups() {
 		hadTDE := status != nil && status.Since != nil && plan.Until.After(status.Since.Time)
 		if hadTDE {
 			return
@@ -183,7 +183,7 @@ func (r *restore) describeTDE(userPlan *change.Plan, plan backup.RestorePlan, ou
 
 	const warningPrefix = "if it had no TDE at that time, the restored database "
 	switch {
-	case wantsTDE && !outsideGroup && spec.Backup.Encrypts():
+	case wantsTDE && !outsideGroup && r.EncryptsBackups():
 		userPlan.Add("TDE", warningPrefix+"is unencrypted until the operator has encrypted it again")
 	case wantsTDE && !outsideGroup:
 		userPlan.Add("TDE",

@@ -91,7 +91,7 @@ func (r *restore) recoveryCommand() string {
 		args = append(args, "--contained")
 	}
 
-	if spec.Backup.Encrypts() {
+	if r.EncryptsBackups() {
 		args = append(args, "--encrypt-backups")
 	}
 

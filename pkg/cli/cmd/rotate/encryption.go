@@ -110,7 +110,7 @@ func (o *options) checkCanRotateEncryption(certificate string) error {
 	lastAskedToReplace := o.Meta().Annotations[v1alpha1.AnnotationReplaceCertificate]
 
 	switch {
-	case !spec.Encrypts():
+	case !o.Encrypts():
 		return refuse("turn it on: "+o.Command("backup configure", o.Name, "--encrypt-backups"),
 			"its spec declares no encryption")
 	case spec.EncryptionSecret() != "":

@@ -30,7 +30,7 @@ const (
 // EncryptionOf derives the state of a server's encryption from its condition Encrypted. It returns nil if the spec
 // declares no encryption. The state is Encrypted only if the status is trusted and describes the current spec.
 func EncryptionOf(view server.View, statusUntrusted bool) *Encryption {
-	if !view.ServerSpec().Encrypts() {
+	if !view.Encrypts() {
 		return nil
 	}
 

@@ -21,12 +21,14 @@ import (
 )
 
 // ApplyEncryption writes --encrypt-backups and --encrypt-databases into a spec, and refuses an encryption that cannot
-// work. Call it after spec.Backup has been set from the flags, because encryption needs a backup store.
-func (f *PolicyFlags) ApplyEncryption(spec *v1alpha1.ServerSpec) error {
+// work. Call it after spec.Backup has been set from the flags, because encryption needs a backup store. mayInherit is
+// true if the server can encrypt because its source did, which --encrypt-backups=false must then turn off too.
+func (f *PolicyFlags) ApplyEncryption(spec *v1alpha1.ServerSpec, mayInherit bool) error {
 	given := f.store.cmd.Flags().Changed
 	encryption := cmp.Or(spec.Encryption, &v1alpha1.EncryptionSpec{})
 	if given("encrypt-backups") && spec.Backup.Managed() {
 		spec.Backup.Encryption = f.encryptBackups
+		spec.Backup.IgnoreSourceEncryption = !f.encryptBackups && (mayInherit || spec.Backup.IgnoreSourceEncryption)
 	}
 
 	if given("encrypt-databases") {

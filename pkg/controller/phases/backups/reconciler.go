@@ -201,6 +201,7 @@ func (r *Reconciler) preparePolicy(
 ) (policy *backup.Policy, faults []error) {
 	spec := sc.Server.Spec.Backup
 	policy = spec.Policy(sc.Server.Spec.Timezone)
+	policy.Encrypt = sc.Server.EncryptsBackups()
 	faults = checkPolicy(policy, spec.Effective().RestoreTest.Schedule)
 
 	reading := r.readInputs(ctx, sc, deliveredPolicy)
@@ -263,7 +264,7 @@ func (r *Reconciler) readInputs(ctx context.Context, sc *scope.Scope, deliveredP
 	}
 
 	// Read again sooner while the operator waits for a person.
-	encryptionAwaitsSavedKey := sc.Server.Spec.Encrypts() && reading.publicKey != "" && !reading.keySaved
+	encryptionAwaitsSavedKey := sc.Server.Encrypts() && reading.publicKey != "" && !reading.keySaved
 	if reading.storeErr != nil || reading.keyErr != nil || encryptionAwaitsSavedKey {
 		reading.validUntil = now.Add(scope.InputRecheck)
 	}

@@ -106,7 +106,7 @@ func (f facts) judgeEncryption() scope.Encryption {
 		return found
 	}
 
-	if archive, known := f.archiveEncryption(); known && f.server.ServerSpec().Backup.Encrypts() {
+	if archive, known := f.archiveEncryption(); known && f.server.EncryptsBackups() {
 		// Plain counts the databases whose newest full backup is not known to be encrypted.
 		found.AllBackups = archive.Certificate != "" && archive.Plain == 0
 	}
@@ -194,7 +194,6 @@ func (f facts) isWantedCertificate(thumbprint string) bool {
 // that the spec asks for, be able to survive the loss of the cluster, and not expire soon if it encrypts backups. The
 // check also applies to a certificate that is already in use.
 func (f facts) checkCertificateSource(certificate ag.NewestCertificate) obstacle {
-	spec := f.server.ServerSpec()
 	report := cmp.Or(f.primary.Manager.Encryption, &ag.Encryption{})
 	for _, replica := range f.replicas {
 		if why, command := ag.OlderManager(replica, ag.LevelKeys, f.adviceCommands()); why != "" {
@@ -212,7 +211,7 @@ func (f facts) checkCertificateSource(certificate ag.NewestCertificate) obstacle
 	case !f.isWantedCertificate(certificate.Thumbprint):
 		return inProgress("waiting for a new certificate on %s", f.primary.Name).
 			unreportedIf(f.primary.Manager.Keys == nil)
-	case spec.Backup.Encrypts() && certificate.Expires.Before(f.now.Add(minValidity)):
+	case f.server.EncryptsBackups() && certificate.Expires.Before(f.now.Add(minValidity)):
 		return blockedBy("the certificate 0x%s is valid only until %s, and SQL Server encrypts no backup with an "+
 			"expired one. Put another into the Secret of spec.encryption.certificateSecretRef",
 			certificate.Thumbprint, humanize.RFC3339(certificate.Expires))
@@ -286,7 +285,7 @@ func (f facts) meanwhileSuffix() string {
 	switch archive, _ := f.archiveEncryption(); {
 	case archive.Held: // backups are held back until they can be encrypted
 		return ". Until then NO BACKUPS are taken"
-	case archive.Certificate != "", f.policy.Certificate != "" && !f.server.ServerSpec().Backup.Encrypts():
+	case archive.Certificate != "", f.policy.Certificate != "" && !f.server.EncryptsBackups():
 		return ". Until then the present certificate stays in use"
 	}
 
@@ -346,7 +345,7 @@ func (f facts) certificateUse() string {
 // certificate.
 func (f facts) checkBackupProgress() obstacle {
 	switch archive, known := f.archiveEncryption(); {
-	case !f.server.ServerSpec().Backup.Encrypts(): // the spec does not ask for encrypted backups
+	case !f.server.EncryptsBackups(): // the spec does not ask for encrypted backups
 	case !known || archive.Certificate != f.policy.Certificate:
 		return inProgress("%s has not begun to encrypt backups with the certificate 0x%s",
 			f.primary.Name, f.policy.Certificate).unreportedIf(!known)
@@ -368,7 +367,7 @@ func (f facts) doneMessage() string {
 		encrypted = append(encrypted, humanize.Count(f.primary.Manager.Encryption.Encrypted, "database")+" (TDE)")
 	}
 
-	if f.server.ServerSpec().Backup.Encrypts() {
+	if f.server.EncryptsBackups() {
 		encrypted = append(encrypted, "all new backups")
 	}
 

@@ -18,7 +18,7 @@ import (
 // time from which the status promises encrypted ones. If the spec encrypts backups, the archive tells. Otherwise
 // backups rely on TDE, so a declared database that is not encrypted counts.
 func (f facts) wroteUnencrypted() bool {
-	if f.server.ServerSpec().Backup.Encrypts() {
+	if f.server.EncryptsBackups() {
 		return f.wroteUnencryptedBackup()
 	}
 
@@ -54,7 +54,7 @@ func (f facts) wroteUnencryptedBackup() bool {
 func specMayAskForMore(findings scope.Encryption, view server.View) bool {
 	status := view.Status()
 	if encryption := status.Encryption; encryption != nil && encryption.Declared != "" {
-		return encryption.Declared != declarationDigest(view.ServerSpec())
+		return encryption.Declared != declarationDigest(view)
 	}
 
 	// An older operator or an older CRD records no digest, so any change of the spec counts.
@@ -65,10 +65,10 @@ func specMayAskForMore(findings scope.Encryption, view server.View) bool {
 
 // declarationDigest returns a hash of which backups the spec declares as encrypted: all, or those of
 // databases with TDE.
-func declarationDigest(spec *v1alpha1.ServerSpec) string {
+func declarationDigest(view server.View) string {
 	declared := "all backups"
-	if !spec.Backup.Encrypts() {
-		declared = fmt.Sprintf("%q", slices.Sorted(slices.Values(spec.EncryptedDatabases())))
+	if !view.EncryptsBackups() {
+		declared = fmt.Sprintf("%q", slices.Sorted(slices.Values(view.ServerSpec().EncryptedDatabases())))
 	}
 
 	return fmt.Sprintf("%.8x", sha256.Sum256([]byte(declared)))

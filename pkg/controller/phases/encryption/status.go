@@ -21,7 +21,7 @@ func Fill(findings scope.Encryption, view server.View, now time.Time) {
 	fields := view.StatusFields()
 
 	spec := view.ServerSpec()
-	if !spec.Encrypts() {
+	if !view.Encrypts() {
 		*fields.Encryption = nil
 		meta.RemoveStatusCondition(fields.Conditions, v1alpha1.ConditionEncrypted)
 
@@ -57,7 +57,7 @@ func Fill(findings scope.Encryption, view server.View, now time.Time) {
 	// Declared records what the spec asked for at that time, so that a later change of the spec is noticed.
 	status.Declared = ""
 	if status.Since != nil {
-		status.Declared = declarationDigest(spec)
+		status.Declared = declarationDigest(view)
 	}
 
 	*fields.Encryption = &status

@@ -195,6 +195,7 @@ func hasOperatorSecretSuffix(name string) bool {
 		v1alpha1.CASecretName(""),
 		v1alpha1.OperatorSecretName(""),
 		v1alpha1.RecoverySecretName(""),
+		v1alpha1.RestoredPasswordsSecretName(""),
 		v1alpha1.BackupSecretName(""),
 		v1alpha1.DefaultSAPasswordSecretName(""),
 		v1alpha1.ReplicaTLSSecretName(""),

@@ -39,6 +39,9 @@ type Deps struct {
 	// LoginResourceOf returns the name of the SQLServerLogin that declares the login with a SID, or "" if
 	// that is not known.
 	LoginResourceOf func(sid string) string
+	// GeneratedPasswordOf returns the password that the operator has generated for such a login, or "" if it has
+	// another one. isKnown is false until the operator has asked this server about the login. The function can be nil.
+	GeneratedPasswordOf func(sid string) (password ag.Password, isKnown bool)
 	// Restores returns the databases that get no backups, because they belong to a restore.
 	Restores func() ag.Restores
 	// Closing returns the last backups of a server that is closed, or nil. It can be nil.
@@ -70,6 +73,8 @@ type archiveCache struct {
 	// loginResources is the field Objects of the newest set. A login keeps its entry until the operator
 	// has asked this server about it.
 	loginResources map[string]string
+	// earlierPasswords is the field SealedPasswords of the set that was the newest when the cache was filled.
+	earlierPasswords map[string]string
 	// lastSetDigest is the hash of the last set that was written with this cache. Only the recovery key could
 	// tell whether an earlier set is the same.
 	lastSetDigest [sha256.Size]byte
@@ -174,6 +179,7 @@ func (s *Saver) Save(ctx context.Context, ownStore spool.OwnStore) error {
 	}
 
 	s.addOperatorFacts(&set, ownStore.Policy, cache.loginResources)
+	s.addPasswords(&set, &secrets, cache.earlierPasswords)
 
 	digest, err := computeDigest(set, secrets, contained)
 	if err != nil {
@@ -343,6 +349,7 @@ func (s *Saver) currentCache(ctx context.Context, ownStore spool.OwnStore) (*arc
 		epoch:                 epoch,
 		confirmedAt:           now,
 		loginResources:        previous.Objects,
+		earlierPasswords:      previous.SealedPasswords,
 	}
 
 	return s.cache, nil
@@ -374,5 +381,24 @@ func (s *Saver) addOperatorFacts(set *serverset.Set, policy backup.Policy, previ
 		db := &set.Databases[i]
 		db.Excluded = restores.Has(db.Name) ||
 			slices.ContainsFunc(policy.Excluded, func(name string) bool { return strings.EqualFold(name, db.Name) })
+	}
+}
+
+// addPasswords adds the generated passwords of the declared logins. A login about which the operator has not asked yet
+// keeps its entry of earlier, so that no set after a restart or a failover lacks it.
+func (s *Saver) addPasswords(set *serverset.Set, secrets *serverset.Secrets, earlier map[string]string) {
+	if s.deps.GeneratedPasswordOf == nil {
+		return
+	}
+
+	set.SealedPasswords = map[string]string{}
+	secrets.Passwords = map[string]ag.Password{}
+
+	for sid := range set.Objects {
+		if password, isKnown := s.deps.GeneratedPasswordOf(sid); password != "" {
+			secrets.Passwords[sid] = password
+		} else if !isKnown && earlier[sid] != "" {
+			set.SealedPasswords[sid] = earlier[sid]
+		}
 	}
 }

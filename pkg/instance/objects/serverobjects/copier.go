@@ -40,6 +40,8 @@ type Copier struct {
 	windowsTasks *task.Queue
 	// objectNames has the names of SQLServerLogin objects by SID.
 	objectNames sync.Map
+	// generatedPasswords has, by SID, the password of each such login, or "" if the operator has not generated it.
+	generatedPasswords sync.Map
 	// verified lets the tasks for logins skip the hashing of a password that has not changed.
 	verified verifiedPasswords
 	// These are the findings of ContainedGroupLoop.

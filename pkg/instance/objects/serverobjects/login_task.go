@@ -60,6 +60,25 @@ func (cp *Copier) LoginObjectNameOf(sid string) string {
 	return name
 }
 
+// rememberPassword keeps a login's password for the backups, unless it is a user's own.
+func (cp *Copier) rememberPassword(sid string, task ag.LoginTask) {
+	var password ag.Password
+	if task.IsGenerated {
+		password = task.Password
+	}
+
+	cp.generatedPasswords.Store(sid, password)
+}
+
+// GeneratedPasswordOf returns the password that the operator has generated for the login with this SID, or "" if it has
+// another one. isKnown is false if no task has found that login since the container started.
+func (cp *Copier) GeneratedPasswordOf(sid string) (password ag.Password, isKnown bool) {
+	value, isKnown := cp.generatedPasswords.Load(sid)
+	password, _ = value.(ag.Password)
+
+	return password, isKnown
+}
+
 // applicationLogin holds the state of one running login task.
 type applicationLogin struct {
 	copier *Copier
@@ -138,6 +157,7 @@ func (cp *Copier) runLoginTask(ctx context.Context, task ag.LoginTask, isWindows
 
 	if task.ObjectName != "" {
 		cp.objectNames.Store(login.SID, task.ObjectName)
+		cp.rememberPassword(login.SID, task)
 	}
 
 	result := &ag.LoginResult{SID: login.SID, IsDisabled: login.Disabled, LacksConnect: login.lacksConnect}

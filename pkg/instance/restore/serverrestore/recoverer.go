@@ -65,6 +65,8 @@ type Recoverer struct {
 	reportedSet  string
 	// keptOutside has the databases whose declarations keep them outside the group.
 	keptOutside []string
+	// passwords are those that return to the operator, once this run has read them. They never reach the volume.
+	passwords map[string]ag.Password
 
 	// Only the loop uses the remaining fields. recordErr is why the volume's record could not be read.
 	recordErr error
@@ -111,7 +113,7 @@ func (r *Recoverer) Ask(task ag.RecoverTask) ag.TaskAnswer {
 		report = planningReport("reading the backups")
 	}
 
-	return ag.TaskAnswer{State: ag.TaskRunning, Step: report.Step, Recovery: &report}
+	return ag.TaskAnswer{State: ag.TaskRunning, Step: report.Step, Recovery: &report, Passwords: r.passwords}
 }
 
 // Loop runs the steps of a server's restore until ctx ends. It publishes a report after each step, and then waits for

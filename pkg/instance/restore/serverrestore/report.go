@@ -37,14 +37,15 @@ func (r *Recoverer) buildReport() backup.RecoveryReport {
 
 	lacks := r.listLacks(rec)
 	report := backup.RecoveryReport{
-		Stage:        rec.Stage,
-		Archive:      rec.Plan.Archive,
-		Until:        rec.Plan.Until,
-		Started:      rec.Started,
-		Total:        len(rec.Results),
-		Certificates: rec.Certificates,
-		Lacks:        lacks,
-		Notes:        slices.Concat(lacks, rec.Notes, rec.Plan.Notes),
+		Stage:          rec.Stage,
+		Archive:        rec.Plan.Archive,
+		Until:          rec.Plan.Until,
+		Started:        rec.Started,
+		Total:          len(rec.Results),
+		Certificates:   rec.Certificates,
+		SourceEncrypts: rec.Plan.SourceEncrypts(),
+		Lacks:          lacks,
+		Notes:          slices.Concat(lacks, rec.Notes, rec.Plan.Notes),
 	}
 	// Describe each database, and add up the totals.
 	failed := 0

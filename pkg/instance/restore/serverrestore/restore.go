@@ -82,6 +82,15 @@ func (r *Recoverer) restorePrerequisites(ctx context.Context, task ag.RecoverTas
 		r.objects = &loaded
 	}
 
+	// A copy under another name gets new passwords, so that its Secrets do not open the original.
+	if r.record.Load().Plan.IsOwnArchive {
+		passwords := r.objects.GeneratedPasswords()
+
+		r.mu.Lock()
+		r.passwords = passwords
+		r.mu.Unlock()
+	}
+
 	// Select the objects for this kind of server. Those for a contained group wait on the volume until it exists.
 	objects := r.objects.AdaptToContainment(r.Config.Contained)
 	if err := r.saveContainedObjects(objects, task.EnableJobs); err != nil {

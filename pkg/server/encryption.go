@@ -1,0 +1,26 @@
+package server
+
+import (
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+)
+
+// Encrypts reports whether the server is to have TDE or encrypted backups.
+func (v View) Encrypts() bool { return v.ServerSpec().Encrypts() || v.InheritsEncryption() }
+
+// EncryptsBackups reports whether SQL Server is to encrypt the server's backups.
+func (v View) EncryptsBackups() bool {
+	return v.ServerSpec().Backup.Encrypts() || v.InheritsEncryption()
+}
+
+// InheritsEncryption reports whether the server encrypts its backups because it was recovered from encrypted ones.
+func (v View) InheritsEncryption() bool {
+	restore := v.Status().Restore
+	return restore != nil && restore.SourceEncrypted && CanInheritEncryption(v.ServerSpec())
+}
+
+// CanInheritEncryption reports whether a server with this spec goes on encrypting after a recovery from encrypted
+// backups.
+func CanInheritEncryption(spec *v1alpha1.ServerSpec) bool {
+	return spec.Backup.Managed() && !spec.Backup.IgnoreSourceEncryption && !ag.EditionOf(string(spec.Edition), "").Small
+}
