@@ -1457,6 +1457,11 @@ spec:
                     - Wait
                     - StartEmpty
                     type: string
+                  ignoreSourceEncryption:
+                    description: Whether a server that was recovered from encrypted
+                      backups stops encrypting. Without it, such a server encrypts
+                      its backups even if encryption is false. Default false.
+                    type: boolean
                   keep:
                     description: Full backups that are kept beyond retentionDays,
                       without the logs between them.
@@ -5461,6 +5466,11 @@ spec:
                     description: Moment whose data the databases have, in RFC 3339.
                       A database that cannot stop there has its own.
                     type: string
+                  sourceEncrypted:
+                    description: True if the restored backups were encrypted. The
+                      server then encrypts its own, unless spec.backup.ignoreSourceEncryption
+                      is set.
+                    type: boolean
                   standby:
                     description: Set for restoreFrom.follow.
                     properties:
@@ -6104,7 +6114,21 @@ spec:
                   upload:
                     description: Files come from kubectl mssql database import. The
                       import waits until that command has sent them.
+                    properties:
+                      stopAt:
+                        description: 'Moment after which no commit is restored, by
+                          the clock of the server that wrote the log backups, such
+                          as 2026-12-17T14:00:00.000. The plugin sets it for the files
+                          of backup download --at. Default: the end of the backups.'
+                        maxLength: 23
+                        pattern: ^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}$
+                        type: string
                     type: object
+                    x-kubernetes-validations:
+                    - message: 'importFrom is immutable: remove it first, or create
+                        another object'
+                      rule: has(self.stopAt) == has(oldSelf.stopAt) && (!has(self.stopAt)
+                        || self.stopAt == oldSelf.stopAt)
                 type: object
                 x-kubernetes-validations:
                 - message: importFrom must have exactly one of source and upload
@@ -6805,7 +6829,22 @@ spec:
                           upload:
                             description: Files come from kubectl mssql database import.
                               The import waits until that command has sent them.
+                            properties:
+                              stopAt:
+                                description: 'Moment after which no commit is restored,
+                                  by the clock of the server that wrote the log backups,
+                                  such as 2026-12-17T14:00:00.000. The plugin sets
+                                  it for the files of backup download --at. Default:
+                                  the end of the backups.'
+                                maxLength: 23
+                                pattern: ^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}$
+                                type: string
                             type: object
+                            x-kubernetes-validations:
+                            - message: 'importFrom is immutable: remove it first,
+                                or create another object'
+                              rule: has(self.stopAt) == has(oldSelf.stopAt) && (!has(self.stopAt)
+                                || self.stopAt == oldSelf.stopAt)
                         type: object
                         x-kubernetes-validations:
                         - message: importFrom must have exactly one of source and
@@ -8116,6 +8155,11 @@ spec:
                     - Wait
                     - StartEmpty
                     type: string
+                  ignoreSourceEncryption:
+                    description: Whether a server that was recovered from encrypted
+                      backups stops encrypting. Without it, such a server encrypts
+                      its backups even if encryption is false. Default false.
+                    type: boolean
                   keep:
                     description: Full backups that are kept beyond retentionDays,
                       without the logs between them.
@@ -10730,6 +10774,11 @@ spec:
                     description: Moment whose data the databases have, in RFC 3339.
                       A database that cannot stop there has its own.
                     type: string
+                  sourceEncrypted:
+                    description: True if the restored backups were encrypted. The
+                      server then encrypts its own, unless spec.backup.ignoreSourceEncryption
+                      is set.
+                    type: boolean
                   standby:
                     description: Set for restoreFrom.follow.
                     properties:

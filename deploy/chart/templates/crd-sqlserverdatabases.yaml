@@ -152,7 +152,21 @@ spec:
                   upload:
                     description: Files come from kubectl mssql database import. The
                       import waits until that command has sent them.
+                    properties:
+                      stopAt:
+                        description: 'Moment after which no commit is restored, by
+                          the clock of the server that wrote the log backups, such
+                          as 2026-12-17T14:00:00.000. The plugin sets it for the files
+                          of backup download --at. Default: the end of the backups.'
+                        maxLength: 23
+                        pattern: ^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}$
+                        type: string
                     type: object
+                    x-kubernetes-validations:
+                    - message: 'importFrom is immutable: remove it first, or create
+                        another object'
+                      rule: has(self.stopAt) == has(oldSelf.stopAt) && (!has(self.stopAt)
+                        || self.stopAt == oldSelf.stopAt)
                 type: object
                 x-kubernetes-validations:
                 - message: importFrom must have exactly one of source and upload
@@ -853,7 +867,22 @@ spec:
                           upload:
                             description: Files come from kubectl mssql database import.
                               The import waits until that command has sent them.
+                            properties:
+                              stopAt:
+                                description: 'Moment after which no commit is restored,
+                                  by the clock of the server that wrote the log backups,
+                                  such as 2026-12-17T14:00:00.000. The plugin sets
+                                  it for the files of backup download --at. Default:
+                                  the end of the backups.'
+                                maxLength: 23
+                                pattern: ^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}$
+                                type: string
                             type: object
+                            x-kubernetes-validations:
+                            - message: 'importFrom is immutable: remove it first,
+                                or create another object'
+                              rule: has(self.stopAt) == has(oldSelf.stopAt) && (!has(self.stopAt)
+                                || self.stopAt == oldSelf.stopAt)
                         type: object
                         x-kubernetes-validations:
                         - message: importFrom must have exactly one of source and

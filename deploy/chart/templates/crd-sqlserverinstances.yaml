@@ -1200,6 +1200,11 @@ spec:
                     - Wait
                     - StartEmpty
                     type: string
+                  ignoreSourceEncryption:
+                    description: Whether a server that was recovered from encrypted
+                      backups stops encrypting. Without it, such a server encrypts
+                      its backups even if encryption is false. Default false.
+                    type: boolean
                   keep:
                     description: Full backups that are kept beyond retentionDays,
                       without the logs between them.
@@ -3814,6 +3819,11 @@ spec:
                     description: Moment whose data the databases have, in RFC 3339.
                       A database that cannot stop there has its own.
                     type: string
+                  sourceEncrypted:
+                    description: True if the restored backups were encrypted. The
+                      server then encrypts its own, unless spec.backup.ignoreSourceEncryption
+                      is set.
+                    type: boolean
                   standby:
                     description: Set for restoreFrom.follow.
                     properties:
