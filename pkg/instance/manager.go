@@ -211,8 +211,9 @@ func (m *manager) assembleBackups() {
 		LoginResourceOf: func(sid string) string {
 			return cmp.Or(m.copier.LoginObjectNameOf(sid), m.recoverer.LoginObjectName(sid))
 		},
-		Restores: func() ag.Restores { return m.Objects.Get().ExtraDatabases() },
-		Closing:  func() *serverset.Closing { return m.closer.Closing() },
+		GeneratedPasswordOf: func(sid string) (ag.Password, bool) { return m.copier.GeneratedPasswordOf(sid) },
+		Restores:            func() ag.Restores { return m.Objects.Get().ExtraDatabases() },
+		Closing:             func() *serverset.Closing { return m.closer.Closing() },
 	})
 	m.backups = backups.NewScheduler(m.Server, m.site, backups.Deps{
 		LeaseState:      m.guard.State,
@@ -255,10 +256,11 @@ func (m *manager) assembleRestores(deps externalDeps) {
 		RecordLostDatabase: m.databases.RecordLost,
 	})
 	m.restoreTester = restoretest.New(m.Server, restoretest.Deps{
-		Testable:  m.backups.Testable,
-		Databases: m.backups.UserDatabaseCount,
-		Recheck:   m.backups.RecheckFiles,
-		BackUpLog: m.backups.BackUpLog,
+		Testable:     m.backups.Testable,
+		Databases:    m.backups.UserDatabaseCount,
+		Recheck:      m.backups.ReplaceBadBackups,
+		DamagedFiles: m.backups.DamagedFiles,
+		BackUpLog:    m.backups.BackUpLog,
 	})
 	m.replacer = m.newReplacer()
 
