@@ -1,17 +1,24 @@
 package v1alpha1
 
-import "slices"
+import (
+	"cmp"
+	"slices"
+)
 
 // LoginRights says what happens to rights that the spec of a login no longer names.
 // +kubebuilder:validation:Enum=Additive;Exact
 type LoginRights string
 
 const (
-	// RightsAdditive leaves rights that the spec does not list in place. It is the default.
+	// RightsAdditive leaves rights that the spec does not list in place.
 	RightsAdditive LoginRights = "Additive"
-	// RightsExact revokes the unlisted rights that the operator has granted.
+	// RightsExact revokes the unlisted rights that the operator has granted. It is the default.
 	RightsExact LoginRights = "Exact"
 )
+
+// EffectiveRights returns spec.rights, or its default. The CRD has no default, because an operator of an earlier
+// release would act on it while the CRDs are upgraded.
+func (l *SQLServerLogin) EffectiveRights() LoginRights { return cmp.Or(l.Spec.Rights, RightsExact) }
 
 // Permission is a permission that can be declared on a database or a schema.
 // +kubebuilder:validation:Enum=SELECT;INSERT;UPDATE;DELETE;EXECUTE;REFERENCES;"VIEW DEFINITION"
@@ -82,6 +89,10 @@ type LoginRightsStatus struct {
 	Databases []DatabaseRoles `json:"databases,omitempty"`
 	// What the operator itself has granted. With rights Exact it revokes what the spec no longer names of this.
 	Granted []LoginGrant `json:"granted,omitempty"`
+	// Value of spec.rights, or its default, under which granted was written. It is absent up to release 0.8.0.
+	Policy LoginRights `json:"policy,omitempty"`
+	// What the operator had granted, and the spec no longer named, when Exact became the default. It is not revoked.
+	Forgotten []LoginGrant `json:"forgotten,omitempty"`
 }
 
 // DatabaseRoles are the roles of a login's user in one database.

@@ -81,6 +81,8 @@ type Request struct {
 	Switchover *SwitchoverRequest `json:"switchover,omitempty"`
 	// Upgrade lets a restart start the primary, or an instance, with a newer major version. That cannot be undone.
 	Upgrade bool `json:"upgrade,omitempty"`
+	// ForceEncryption lets a restart end [ClientEncryptionPending]. Once a replica has restarted, all others follow.
+	ForceEncryption bool `json:"forceEncryption,omitempty"`
 	// Backup belongs to the kinds named-backup and release-backup.
 	Backup NamedBackupRequest `json:"backup,omitzero"`
 	// Replace belongs to the kind restore.

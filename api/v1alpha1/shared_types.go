@@ -119,7 +119,7 @@ type ServerSpec struct {
 	Storage StorageSpec `json:"storage,omitempty"`
 	// Settings for SQL Server's configuration file mssql.conf, written as "section.key": "value", for example
 	// "memory.memorylimitmb": "4096". A change restarts the servers. Settings that the operator manages are
-	// rejected.
+	// rejected. "network.forceencryption" is "1" by default.
 	// +optional
 	// +kubebuilder:validation:MaxProperties=64
 	// +kubebuilder:validation:XValidation:rule="self.all(k, k.matches('^[a-z]+[.][A-Za-z0-9_]+$'))",message="mssqlConf keys have the form section.key"

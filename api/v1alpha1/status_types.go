@@ -419,6 +419,11 @@ type SQLServerAvailabilityGroupStatus struct {
 	Backup *BackupStatus `json:"backup,omitempty"`
 	// State of the encryption of databases and backups.
 	Encryption *EncryptionStatus `json:"encryption,omitempty"`
+	// Whether clients must encrypt their connections. Forced: they must. Optional: mssqlConf turns that off. Pending:
+	// they must after the next kubectl mssql restart of all replicas.
+	ClientEncryption ClientEncryption `json:"clientEncryption,omitempty"`
+	// Token with which the plugin reads the reports of the instance managers. It gives no access to data.
+	ViewToken string `json:"viewToken,omitempty"`
 	// Progress and result of spec.restoreFrom.
 	Restore *ServerRestoreStatus `json:"restore,omitempty"`
 	// Progress of a rotation of the operator's password. It is absent when none is in progress.

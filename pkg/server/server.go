@@ -142,6 +142,7 @@ type Status struct {
 	Rollout            *v1alpha1.RolloutStatus
 	Integrity          *v1alpha1.IntegrityStatus
 	Encryption         *v1alpha1.EncryptionStatus
+	ClientEncryption   v1alpha1.ClientEncryption
 	Hibernation        *v1alpha1.HibernationStatus
 }
 
@@ -166,6 +167,7 @@ func (v View) Status() Status {
 			Rollout:            s.Rollout,
 			Integrity:          s.Integrity,
 			Encryption:         s.Encryption,
+			ClientEncryption:   s.ClientEncryption,
 			Hibernation:        s.Hibernation,
 		}
 	}
@@ -188,6 +190,7 @@ func (v View) Status() Status {
 		Rollout:            s.Rollout,
 		Integrity:          s.Integrity,
 		Encryption:         s.Encryption,
+		ClientEncryption:   s.ClientEncryption,
 		Hibernation:        s.Hibernation,
 	}
 }
@@ -201,6 +204,8 @@ type StatusFields struct {
 	LastRequest      **v1alpha1.LastRequestStatus
 	Conditions       *[]metav1.Condition
 	Encryption       **v1alpha1.EncryptionStatus
+	ClientEncryption *v1alpha1.ClientEncryption
+	ViewToken        *string
 	ActiveDirectory  **v1alpha1.ActiveDirectoryStatus
 	Hibernation      **v1alpha1.HibernationStatus
 	Diagnosis        **v1alpha1.Diagnosis
@@ -220,6 +225,8 @@ func (v View) StatusFields() StatusFields {
 			LastRequest:      &s.LastRequest,
 			Conditions:       &s.Conditions,
 			Encryption:       &s.Encryption,
+			ClientEncryption: &s.ClientEncryption,
+			ViewToken:        &s.ViewToken,
 			ActiveDirectory:  &s.ActiveDirectory,
 			Hibernation:      &s.Hibernation,
 			Diagnosis:        &s.Diagnosis,
@@ -237,6 +244,8 @@ func (v View) StatusFields() StatusFields {
 		LastRequest:      &s.LastRequest,
 		Conditions:       &s.Conditions,
 		Encryption:       &s.Encryption,
+		ClientEncryption: &s.ClientEncryption,
+		ViewToken:        &s.ViewToken,
 		ActiveDirectory:  &s.ActiveDirectory,
 		Hibernation:      &s.Hibernation,
 		Diagnosis:        &s.Diagnosis,
