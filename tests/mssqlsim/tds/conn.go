@@ -3,6 +3,7 @@ package tds
 import (
 	"context"
 	"crypto/tls"
+	"encoding/binary"
 	"errors"
 	"fmt"
 	"io"
@@ -147,8 +148,29 @@ func (c *Conn) negotiateConnection(ctx context.Context) error {
 	}
 
 	wrapped.done = true
+	if answer == encryptOff {
+		return c.decryptOnePacket(tlsConn)
+	}
+
 	c.stream = tlsConn
 	c.encrypted = true
+
+	return nil
+}
+
+// decryptOnePacket reads the first packet of LOGIN7 through TLS, and puts it before the plaintext that follows.
+func (c *Conn) decryptOnePacket(tlsConn io.Reader) error {
+	header := make([]byte, headerSize)
+	if _, err := io.ReadFull(tlsConn, header); err != nil {
+		return fmt.Errorf("read LOGIN7: %w", err)
+	}
+
+	body, err := io.ReadAll(io.LimitReader(tlsConn, int64(binary.BigEndian.Uint16(header[2:]))-headerSize))
+	if err != nil {
+		return fmt.Errorf("read LOGIN7: %w", err)
+	}
+
+	c.stream = &prefixConn{Conn: c.stream, prefix: append(header, body...)}
 
 	return nil
 }

@@ -71,7 +71,7 @@ func TestLogin_EveryEncryptionModeOfTheDriver(t *testing.T) {
 			}
 
 			l := h.logins[0]
-			if l.App != "probe" || l.Encrypted != (mode != "disable") || l.ReadOnlyIntent {
+			if l.App != "probe" || l.Encrypted != (mode == "true" || mode == "strict") || l.ReadOnlyIntent {
 				t.Errorf("login = %+v", l)
 			}
 		})
@@ -108,14 +108,22 @@ func TestLogin_RefusalsReachTheClient(t *testing.T) {
 func TestLogin_ForcedEncryptionRefusesPlainText(t *testing.T) {
 	t.Parallel()
 
-	addr := start(t, &fakeHandler{}, func(c *tds.Config) { c.ForceEncryption = true })
+	h := &fakeHandler{}
+
+	addr := start(t, h, func(c *tds.Config) { c.ForceEncryption = true })
 	if err := open(t, addr, "encrypt=disable").PingContext(t.Context()); err == nil {
 		t.Error("a plain-text login went through")
 	}
 
-	var s string
-	if err := open(t, addr, "encrypt=true").QueryRowContext(t.Context(), "SELECT DB").Scan(&s); err != nil {
-		t.Errorf("an encrypted login: %v", err)
+	for i, mode := range []string{"encrypt=true", "encrypt=false"} {
+		var s string
+		if err := open(t, addr, mode).QueryRowContext(t.Context(), "SELECT DB").Scan(&s); err != nil {
+			t.Fatalf("%s: %v", mode, err)
+		}
+
+		if !h.logins[i].Encrypted {
+			t.Errorf("%s: the session is not encrypted", mode)
+		}
 	}
 }
 

@@ -117,9 +117,7 @@ func preloginReply(version [4]byte, encryption byte) []byte {
 // forceencryption setting. ok is false when the two cannot meet; the answer is sent all
 // the same so that the client can tell why.
 //
-// A client that wants only the login encrypted (off) gets full encryption: SQL Server
-// would protect the login alone, which is easy to get wrong, and every
-// client accepts the stronger answer.
+// The answer encryptOff means that TLS protects only the login.
 func negotiateEncryption(client byte, required bool) (answer byte, tls, ok bool) {
 	switch client {
 	case encryptNotSupported:
@@ -135,7 +133,7 @@ func negotiateEncryption(client byte, required bool) (answer byte, tls, ok bool)
 			return encryptRequired, true, true
 		}
 
-		return encryptOn, true, true
+		return client, true, true
 	default:
 		return encryptNotSupported, false, false
 	}
