@@ -103,6 +103,10 @@ func (r *Reconciler) reconcileLogin(
 	login *v1alpha1.SQLServerLogin,
 	server declared.Server,
 ) (time.Duration, error) {
+	if err := r.forgetUndeclared(ctx, login); err != nil {
+		return 0, err
+	}
+
 	if delay := r.Start.Delay(login, server); delay > 0 && r.secretsHaveSamePassword(ctx, login) {
 		return delay, nil
 	}
@@ -273,7 +277,7 @@ func buildLoginTask(login *v1alpha1.SQLServerLogin, server declared.Server, pass
 		Databases:        taskDatabases(login),
 		EarlierSID:       passwords.publishedSID(login, server),
 		Granted:          recordedGrants(login),
-		RevokeUndeclared: login.Spec.Rights == v1alpha1.RightsExact,
+		RevokeUndeclared: login.EffectiveRights() == v1alpha1.RightsExact,
 	}
 }
 
@@ -347,7 +351,7 @@ func (r *Reconciler) finalizeLogin(
 		SID:       login.Status.SID,
 		Delete:    true,
 		Databases: taskDatabases(login),
-		Granted:   recordedGrants(login),
+		Granted:   append(recordedGrants(login), taskRecord(forgottenGrants(login))...),
 	})
 	if err != nil || answer.State != ag.TaskDone {
 		return r.writeOutcome(ctx, login, loginTaskOutcome(answer, err, login, server, passwordState{}))

@@ -54,8 +54,13 @@ func recordedGrants(login *v1alpha1.SQLServerLogin) []ag.LoginGrant {
 		return nil
 	}
 
+	return taskRecord(login.Status.Rights.Granted)
+}
+
+// taskRecord converts a record of grants in the status for a task.
+func taskRecord(record []v1alpha1.LoginGrant) []ag.LoginGrant {
 	var out []ag.LoginGrant
-	for _, g := range login.Status.Rights.Granted {
+	for _, g := range record {
 		out = append(out, ag.LoginGrant{
 			Database:    g.Database,
 			User:        g.User,
@@ -91,14 +96,22 @@ func rightsStatus(login *v1alpha1.SQLServerLogin, reported *ag.LoginRights) *v1a
 	status := &v1alpha1.LoginRightsStatus{
 		Known:           reported.Complete,
 		GrantsSupported: reported.KnowsPermissions && login.DeclaresGrants(),
+		Granted:         statusRecord(granted),
+		Policy:          login.EffectiveRights(),
+		Forgotten:       forgottenGrants(login),
 	}
 	for _, d := range reported.Databases {
 		status.Databases = append(status.Databases,
 			v1alpha1.DatabaseRoles{Name: d.Name, Roles: d.Roles, Grants: statusGrants(d.Permissions)})
 	}
 
+	return status
+}
+
+// statusRecord converts a record of grants for the status.
+func statusRecord(granted []ag.LoginGrant) (record []v1alpha1.LoginGrant) {
 	for _, g := range granted {
-		status.Granted = append(status.Granted, v1alpha1.LoginGrant{
+		record = append(record, v1alpha1.LoginGrant{
 			Database: g.Database,
 			User:     g.User,
 			Roles:    g.Roles,
@@ -106,12 +119,12 @@ func rightsStatus(login *v1alpha1.SQLServerLogin, reported *ag.LoginRights) *v1a
 		})
 	}
 
-	return status
+	return record
 }
 
 // hasUnrevokedRoles reports whether spec.rights is Exact and a recorded role is no longer declared.
 func hasUnrevokedRoles(login *v1alpha1.SQLServerLogin) bool {
-	return login.Spec.Rights == v1alpha1.RightsExact &&
+	return login.EffectiveRights() == v1alpha1.RightsExact &&
 		objectsync.AnyUndeclared(recordedGrants(login), taskDatabases(login))
 }
 
@@ -138,7 +151,7 @@ func describeUnsupported(login *v1alpha1.SQLServerLogin, reported *ag.LoginRight
 		return "the grants of login " + login.LoginName() + " are not applied"
 	case reported == nil && hasUnrevokedRoles(login):
 		return "login " + login.LoginName() + " keeps roles that are no longer declared"
-	case login.Spec.Rights == v1alpha1.RightsExact && slices.ContainsFunc(recordedGrants(login), hasPermissions):
+	case login.EffectiveRights() == v1alpha1.RightsExact && slices.ContainsFunc(recordedGrants(login), hasPermissions):
 		return "login " + login.LoginName() + " keeps grants that are no longer declared"
 	}
 

@@ -1,6 +1,7 @@
 package login
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -11,7 +12,8 @@ import (
 
 func TestReconcile_KeepsTheRecordOfGrantsForTheManager(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t, login("web", deleting))
+	additive := func(l *v1alpha1.SQLServerLogin) { l.Spec.Rights = v1alpha1.RightsAdditive }
+	w := newWorld(t, login("web", deleting, additive))
 
 	record := []ag.LoginGrant{{Database: "orders", User: true, Roles: []string{"db_datareader"}}}
 	w.m.Answer = has(ag.LoginResult{
@@ -40,7 +42,7 @@ func TestReconcile_KeepsTheRecordOfGrantsForTheManager(t *testing.T) {
 	}
 
 	w.change("web", func(l *v1alpha1.SQLServerLogin) {
-		l.Spec.Rights = v1alpha1.RightsExact
+		l.Spec.Rights = ""
 		l.Spec.Databases = nil
 	})
 	w.pass("web")
@@ -148,5 +150,74 @@ func TestReconcile_OnlyARequestedCheckAddsMissingRolesAgain(t *testing.T) {
 	next := len(w.m.Asked)
 	if w.pass("web"); !w.m.Asked[next].Login.AddMissingRoles {
 		t.Error("the check of login add adds no roles")
+	}
+}
+
+// ofEarlierRelease has a record with a role, a grant and a database that the spec no longer names.
+func ofEarlierRelease(l *v1alpha1.SQLServerLogin) {
+	l.Spec.Databases[0].Grants = v1alpha1.AddGrant(nil, "SELECT", "APP")
+	l.Status.SID, l.Status.AppliedGeneration = sid, l.Generation
+	l.Status.Rights = &v1alpha1.LoginRightsStatus{Granted: []v1alpha1.LoginGrant{
+		{
+			Database: "Orders",
+			User:     true,
+			Roles:    []string{"db_datareader", "db_owner"},
+			Grants:   v1alpha1.AddGrant(v1alpha1.AddGrant(nil, "SELECT", "app"), "EXECUTE", ""),
+		},
+		{Database: "crm", User: true, Roles: []string{"db_datawriter"}},
+	}}
+}
+
+func TestReconcile_TheUpgradeRevokesNothingAndALaterRemovalDoes(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, login("web", ofEarlierRelease, deleting))
+
+	// The operator forgets at first sight, and not only when a task succeeds.
+	w.m.Answer = ag.TaskAnswer{State: ag.TaskRunning}
+	w.change("web", func(l *v1alpha1.SQLServerLogin) { l.Spec.Databases = nil })
+	w.pass("web")
+
+	want := []ag.LoginGrant{{
+		Database:    "Orders",
+		User:        true,
+		Roles:       []string{"db_datareader"},
+		Permissions: []ag.UserPermission{{Name: "SELECT", Schema: "app"}},
+	}}
+	for _, task := range w.m.Asked {
+		if diff := cmp.Diff(want, task.Login.Granted); diff != "" || !task.Login.RevokeUndeclared {
+			t.Fatalf("a task revokes: %t, with the record %s", task.Login.RevokeUndeclared, diff)
+		}
+	}
+
+	if got := w.events(); strings.Count(got, "Warning RightsKept") != 1 ||
+		!strings.Contains(got, "in Orders db_owner, EXECUTE; in crm its user, db_datawriter") {
+		t.Errorf("events %q", got)
+	}
+
+	w.m.Answer = has(ag.LoginResult{Rights: &ag.LoginRights{KnowsPermissions: true}})
+	if got := w.pass("web").Status.Rights.Forgotten; len(got) != 2 {
+		t.Errorf("the status names %+v", got)
+	}
+
+	if err := w.Delete(t.Context(), login("web")); err != nil {
+		t.Fatal(err)
+	}
+
+	if w.pass("web"); !w.last().Delete || len(w.last().Granted) != 2 {
+		t.Errorf("the deletion leaves users behind: %+v", w.last())
+	}
+}
+
+func TestReconcile_TheUpgradeKeepsTheRecordOfALoginThatStatesItsRights(t *testing.T) {
+	t.Parallel()
+
+	for _, rights := range []v1alpha1.LoginRights{v1alpha1.RightsAdditive, v1alpha1.RightsExact} {
+		w := newWorld(t, login("web", ofEarlierRelease, func(l *v1alpha1.SQLServerLogin) { l.Spec.Rights = rights }))
+		w.pass("web")
+
+		task := w.m.Asked[0].Login
+		if len(task.Granted) != 2 || task.RevokeUndeclared != (rights == v1alpha1.RightsExact) {
+			t.Errorf("%s: %+v", rights, task)
+		}
 	}
 }

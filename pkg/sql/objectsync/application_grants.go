@@ -103,3 +103,33 @@ func AnyUndeclared(granted []ag.LoginGrant, declared []ag.LoginDatabase) bool {
 
 	return false
 }
+
+// SplitByDeclared divides what the operator has granted into the part that is declared, and the rest. It ignores case.
+func SplitByDeclared(granted []ag.LoginGrant, declared []ag.LoginDatabase) (named, rest []ag.LoginGrant) {
+	for _, grant := range granted {
+		part := ag.LoginGrant{Database: grant.Database}
+
+		for _, database := range declared {
+			if !strings.EqualFold(database.Name, grant.Database) {
+				continue
+			}
+
+			lacksRole := func(role string) bool { return !containsFold(database.Roles, role) }
+			lacksPermission := func(permission ag.UserPermission) bool {
+				return !slices.ContainsFunc(database.Permissions, func(other ag.UserPermission) bool {
+					return other.Name == permission.Name && strings.EqualFold(other.Schema, permission.Schema)
+				})
+			}
+
+			part = ExtendGrant(part, ag.LoginGrant{
+				User:        grant.User,
+				Roles:       slices.DeleteFunc(slices.Clone(grant.Roles), lacksRole),
+				Permissions: slices.DeleteFunc(slices.Clone(grant.Permissions), lacksPermission),
+			})
+		}
+
+		named = append(named, part)
+	}
+
+	return JoinGrants(named), Unreported(granted, named)
+}

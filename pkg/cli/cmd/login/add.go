@@ -78,7 +78,6 @@ func (o *addOptions) currentAndDesiredLogin(
 			Spec: v1alpha1.SQLServerLoginSpec{
 				ServerRef: v1alpha1.ServerReference{Name: o.Name},
 				Name:      specName,
-				Rights:    v1alpha1.RightsExact,
 			},
 		}
 		if strings.Contains(o.login, `\`) {

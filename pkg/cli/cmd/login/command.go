@@ -36,9 +36,7 @@ func newAdd(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
 
 The login gets an object of the kind SQLServerLogin, unless it has one. The operator creates the login on every replica,
 its users in the databases, and a Secret with everything that the application needs to connect. For a login that has an
-object, the databases, roles and grants are added to those that it has.
-
-A new object has rights: Exact, so that the operator revokes a role or grant that you later remove from it.`,
+object, the databases, roles and grants are added to those that it has.`,
 		Example: fmt.Sprintf(`  %[1]s login add demo web --database orders --role db_datareader --role db_datawriter
 
   # Run all procedures, and read the schema app

@@ -1,7 +1,6 @@
 package login
 
 import (
-	"cmp"
 	"context"
 	"slices"
 	"strings"
@@ -65,7 +64,7 @@ func newItem(login *v1alpha1.SQLServerLogin) Item {
 		Name:        login.LoginName(),
 		DeclaredBy:  login.Name,
 		Databases:   login.Spec.Databases,
-		Rights:      cmp.Or(login.Spec.Rights, v1alpha1.RightsAdditive),
+		Rights:      login.EffectiveRights(),
 		Differences: login.Status.Differences,
 	}
 	if item.Databases == nil {

@@ -212,7 +212,6 @@ spec:
   - name: orders
     roles:
     - db_owner
-  rights: Exact
   serverRef:
     name: sales
 `
@@ -322,7 +321,7 @@ func TestList_ShowsTheRealRights(t *testing.T) {
 	}
 
 	if _, out, _ := run(t, a, "login", "list", "sales", "-o", "json"); !strings.Contains(out, `"billing"`) ||
-		!strings.Contains(out, `"Additive"`) {
+		!strings.Contains(out, `"Exact"`) {
 		t.Errorf("the list is\n%s", out)
 	}
 }
