@@ -19,7 +19,8 @@ spec:
   - from:    # applications in this namespace
     - podSelector: {}
     ports: [{port: 1433}]
-  - ports: [{port: 8080}]    # probes, status and metrics
+  # The kubelet and the API server have no labels to select. Only the probes and /metrics answer without a token.
+  - ports: [{port: 8080}]
   egress:
   # Some clusters have other ports behind these two Services: see "Ports" in docs/installation.md.
   - ports: [{port: 53, protocol: UDP}, {port: 53, protocol: TCP}]    # DNS

@@ -55,6 +55,7 @@ func TestRun_BacksUpToAStore(t *testing.T) {
 	}
 
 	cfg := standalone(t)
+	cfg.ViewToken = "TOKEN"
 	cfg.Port = int32(node.Port) //nolint:gosec // a port
 	cfg.Backup = &backup.Policy{
 		Mode:               backup.ModeManaged,
@@ -71,7 +72,10 @@ func TestRun_BacksUpToAStore(t *testing.T) {
 	write(t, o.SAPasswordFile, simserver.SAPassword)
 	r := startRun(t, dir, o, "", "db-0")
 	fetch := func(path string) []byte {
-		answer, err := http.Get("http://" + r.address("probes") + path)
+		request := httptest.NewRequest(http.MethodGet, "http://"+r.address("probes")+path, nil)
+		request.Header.Set(managerapi.HeaderViewToken, cfg.ViewToken)
+
+		answer, err := http.DefaultTransport.RoundTrip(request)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -736,8 +736,8 @@ func TestRun_ProbesOfAServerThatAcceptsNoLogins(t *testing.T) {
 		t.Errorf("/metrics: %d %s", code, body)
 	}
 
-	if code, _ := r.get("/other"); code != http.StatusNotFound {
-		t.Errorf("/other: %d", code)
+	if code, _ := r.get("/status"); code != http.StatusForbidden {
+		t.Errorf("/status while the configuration has no token: %d", code)
 	}
 }
 

@@ -8,7 +8,7 @@ import (
 )
 
 // PathReport is on the plain HTTP port of the probes: facts for people, like the metrics
-// beside it. No decision rests on it and it holds no secret.
+// beside it. No decision rests on it and it holds no secret. It needs [HeaderViewToken], as do the following paths.
 const PathReport = "/status"
 
 // PathBackups is on the same port. It answers with the backup.Listing of the manager's archive, or with a
@@ -24,6 +24,14 @@ const PathDirectory = "/directory"
 // a status other than 200 and the reason as text. It changes nothing, and reads only the server's own
 // archives. Status 429 means: ask again.
 const PathRestorePlan = "/restore-plan"
+
+// HeaderViewToken carries status.viewToken of the server's resource. On the port of the probes, only these and the
+// metrics answer without it. The API server's pod proxy would drop the header Authorization.
+const HeaderViewToken = "Mssql-View-Token" //nolint:gosec // the name of a header
+
+// HeaderServer is set in the response to a request without the right token, and names the resource that has it, as
+// KIND/NAME. The status is 403, because a 401 makes client-go discard the user's credentials for the cluster.
+const HeaderServer = "Mssql-Server"
 
 // HeaderStillListing is set in a response with status 503 while the archive is being read. The caller asks again.
 const HeaderStillListing = "Mssql-Still-Listing"

@@ -182,7 +182,7 @@ func (e *env) upgradeFrom(t *testing.T, r release) {
 			t.Errorf("the logins of people (-before +after):\n%s", diff)
 		}
 
-		s.goThrough(t, old, replica)
+		s.goThrough(t, e, replica)
 		renewed = replica
 	})
 

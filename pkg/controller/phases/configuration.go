@@ -3,8 +3,10 @@ package phases
 import (
 	"context"
 	"errors"
+	"fmt"
 
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
@@ -19,11 +21,30 @@ const configKey = "instance.json"
 // manager's configuration file.
 func (r *Runner) phaseConfiguration(ctx context.Context, sc *scope.Scope) error {
 	objects := []client.Object{sc.Server.ServiceAccount(), sc.Server.Role(), sc.Server.RoleBinding()}
-	if sc.Config != "" {
+
+	tokenErr := r.keepViewToken(ctx, sc)
+	if tokenErr == nil && sc.Config != "" {
 		objects = append(objects, sc.Server.ConfigMap(configKey, sc.Config))
 	}
 
-	return r.applyAll(ctx, sc, objects)
+	return errors.Join(tokenErr, r.applyAll(ctx, sc, objects))
+}
+
+// keepViewToken carries the token over from the stored configuration file. So a person who deletes the ConfigMap
+// replaces the token.
+func (r *Runner) keepViewToken(ctx context.Context, sc *scope.Scope) error {
+	var stored corev1.ConfigMap
+
+	key := client.ObjectKey{Namespace: sc.Server.Namespace, Name: v1alpha1.ConfigMapName(sc.Server.Name)}
+	if err := r.Read(ctx, key, &stored); client.IgnoreNotFound(err) != nil {
+		return fmt.Errorf("read ConfigMap %s: %w", key.Name, err)
+	}
+
+	if !metav1.IsControlledBy(&stored, sc.Resource) {
+		return sc.KeepViewToken("")
+	}
+
+	return sc.KeepViewToken(stored.Data[configKey])
 }
 
 // phasePause marks a paused group as paused in the instance managers' configuration file. All other settings stay

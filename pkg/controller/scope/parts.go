@@ -39,6 +39,8 @@ type ManagerConfig struct {
 	Config string
 	// ConfigDigest is a hash of the settings in Config that require a restart.
 	ConfigDigest string
+	// ViewToken is the token in the file that pods mount, or "" if that is unknown or there is none.
+	ViewToken string
 	// storedConfigDigest is ConfigDigest for the file that pods mount, if UseStoredConfig has read that.
 	storedConfigDigest string
 	// settings is Config before it is encoded.

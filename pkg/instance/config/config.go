@@ -34,6 +34,8 @@ type Config struct {
 	Namespace string `json:"namespace"`
 	Name      string `json:"name"`
 	UID       string `json:"uid"`
+	// ViewToken is what a caller must present to read reports and plans. It is read again when the file changes.
+	ViewToken string `json:"viewToken,omitempty"`
 	// Group is the availability group's T-SQL name; empty for a standalone instance.
 	Group string `json:"group,omitempty"`
 	// IsClusterTypeExternal is true for CLUSTER_TYPE = EXTERNAL. Only such a group has leases.

@@ -15,8 +15,8 @@ import (
 
 const (
 	lookUpTimeout = 5 * time.Second
-	// directoryCheckLifetime is how long a result is served again. Everyone who reaches the pod can ask, and failed
-	// logins can lock the account.
+	// directoryCheckLifetime is how long a result is served again. Everyone who may view the server can ask, and
+	// failed logins can lock the account.
 	directoryCheckLifetime = 15 * time.Second
 )
 

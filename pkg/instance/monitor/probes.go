@@ -81,9 +81,12 @@ func Ready(facts local.Facts, now time.Duration) error {
 // startTimeout is how long a new primary stays ready while all its databases are RECOVERY_PENDING or OFFLINE.
 const startTimeout = 2 * time.Minute
 
-// Serve serves the probes, the metrics and the status report on l over plain HTTP until ctx ends.
+// Serve serves the probes, the metrics and the pages for the plugin on l over plain HTTP until ctx ends. Every route of
+// mux needs the view token.
 func (m *Monitor) Serve(ctx context.Context, l net.Listener) error {
-	mux := http.NewServeMux()
+	open, mux := http.NewServeMux(), http.NewServeMux()
+	open.Handle("/", m.requireViewToken(mux))
+
 	probe := func(check func() error) http.HandlerFunc {
 		return func(w http.ResponseWriter, _ *http.Request) {
 			w.Header().Set("Content-Type", "text/plain; charset=utf-8")
@@ -98,9 +101,9 @@ func (m *Monitor) Serve(ctx context.Context, l net.Listener) error {
 			_, _ = fmt.Fprintln(w, "ok")
 		}
 	}
-	mux.HandleFunc("GET /startup", probe(func() error { return checkStartup(m.View.Snapshot()) }))
-	mux.HandleFunc("GET /live", probe(func() error { return checkLiveness(m.View.Snapshot()) }))
-	mux.HandleFunc("GET /ready", probe(func() error { return Ready(m.View.Snapshot(), m.Clock.Now().Mono) }))
+	open.HandleFunc("GET /startup", probe(func() error { return checkStartup(m.View.Snapshot()) }))
+	open.HandleFunc("GET /live", probe(func() error { return checkLiveness(m.View.Snapshot()) }))
+	open.HandleFunc("GET /ready", probe(func() error { return Ready(m.View.Snapshot(), m.Clock.Now().Mono) }))
 	mux.HandleFunc("GET "+managerapi.PathReport, m.ServeReport)
 	mux.HandleFunc("GET "+managerapi.PathDirectory, m.serveDirectory)
 
@@ -117,9 +120,9 @@ func (m *Monitor) Serve(ctx context.Context, l net.Listener) error {
 	}
 
 	// Compression is off because a compressor takes a MiB of memory.
-	mux.Handle("GET /metrics", promhttp.HandlerFor(m.Registry, promhttp.HandlerOpts{DisableCompression: true}))
+	open.Handle("GET /metrics", promhttp.HandlerFor(m.Registry, promhttp.HandlerOpts{DisableCompression: true}))
 	srv := &http.Server{
-		Handler:           mux,
+		Handler:           open,
 		ReadHeaderTimeout: 2 * time.Second,
 		ReadTimeout:       5 * time.Second,
 		WriteTimeout:      10 * time.Second,

@@ -27,7 +27,7 @@ const (
 	minPauseBetweenPlans = 500 * time.Millisecond
 )
 
-// planLimiter limits the plans for callers that are not authenticated: one at a time, and after each a pause
+// planLimiter limits the plans for callers that may only view the server: one at a time, and after each a pause
 // as long as it took.
 type planLimiter struct {
 	mu sync.Mutex
@@ -35,7 +35,7 @@ type planLimiter struct {
 	next time.Duration
 }
 
-// ServePlan answers [managerapi.PathRestorePlan] with what a restore would do. Its callers are not authenticated, so it
+// ServePlan answers [managerapi.PathRestorePlan] with what a restore would do. Its callers may only view, so it
 // limits their load: one plan at a time, and after each a pause as long as the plan took.
 func (r *Restorer) ServePlan(w http.ResponseWriter, req *http.Request) {
 	query, err := managerapi.ParsePlanQuery(req.URL.Query())

@@ -100,6 +100,7 @@ func fakeCluster(t *testing.T) *clitest.API {
 	group.Status = v1alpha1.SQLServerAvailabilityGroupStatus{
 		Phase:          v1alpha1.PhaseBlocked,
 		Reason:         "nobody answers",
+		ViewToken:      plantedUnknown,
 		PrimaryReplica: "sales-0",
 		History: []v1alpha1.RoleChange{{
 			Kind:   "automatic",
@@ -153,9 +154,10 @@ func fakeCluster(t *testing.T) *clitest.API {
 		TypeMeta:   metav1.TypeMeta{APIVersion: "v1", Kind: "ConfigMap"},
 		ObjectMeta: meta("sales-config"),
 		Data: map[string]string{
-			"mssql.conf": "[network]\ntcpport = 1433\n",
-			"connection": "Server=x;User Id=sa;Password=" + plantedUnknown + ";Encrypt=true",
-			"password":   plantedUnknown + "\nand more " + plantedUnknown + "\n",
+			"instance.json": "{\n  \"viewToken\": \"" + plantedUnknown + "\",\n  \"port\": 1433\n}\n",
+			"mssql.conf":    "[network]\ntcpport = 1433\n",
+			"connection":    "Server=x;User Id=sa;Password=" + plantedUnknown + ";Encrypt=true",
+			"password":      plantedUnknown + "\nand more " + plantedUnknown + "\n",
 		},
 	}
 	event := &corev1.Event{

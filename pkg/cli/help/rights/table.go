@@ -435,6 +435,9 @@ func needsByVerb() map[string]Need {
 				rule("request the restart", v1alpha1.Group, groups, InNamespace, "patch"),
 				optional(rule("restart an instance", v1alpha1.Group, instances, InNamespace, "get", "patch")),
 				optional(rule("tell at once that an image cannot be pulled", "", "pods", InNamespace, "list")),
+				atLevel(Data, optional(rule("before encryption is forced: log in as sa, to name unencrypted sessions",
+					"", "secrets", InNamespace, "get"))),
+				atLevel(Data, findSidecarsRule()), atLevel(Data, serverCARule()),
 			},
 		},
 		"cancel": {
@@ -772,6 +775,8 @@ func checkRules() []Rule {
 			"and have each server look up its Active Directory account",
 			"", "pods/proxy", InNamespace, "get")),
 		proxyFallbackRule(),
+		optional(rule("read a group's token for these requests", v1alpha1.Group, groups, InNamespace, "get")),
+		optional(rule("read an instance's token for these requests", v1alpha1.Group, instances, InNamespace, "get")),
 		atLevel(Data, optional(rule(
 			"read when certificates expire and whether the recovery key is saved; nothing else of a Secret is used",
 			"", "secrets", InNamespace, "get",

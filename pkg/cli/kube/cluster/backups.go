@@ -52,7 +52,7 @@ func (m *Managers) Timeline(ctx context.Context, namespace, pod, database string
 func (r managerRequest) fetchUntilListed(
 	ctx context.Context,
 	attemptTimeout time.Duration,
-	fetch func(context.Context, managerRequest) ([]byte, error),
+	fetch fetcher,
 ) ([]byte, error) {
 	retry := time.NewTicker(timelineRetryInterval)
 	defer retry.Stop()

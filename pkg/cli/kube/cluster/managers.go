@@ -74,6 +74,8 @@ type Managers struct {
 	config *rest.Config
 	client rest.Interface
 	http   *http.Client
+	// viewTokens maps the types.NamespacedName of a pod to the token of its resource.
+	viewTokens sync.Map
 }
 
 // NewManagers creates a Managers. It sends no request.
@@ -135,6 +137,7 @@ func (m *Managers) LookUpAccount(ctx context.Context, namespace, pod string) err
 type managerRequest struct {
 	namespace, pod, path string
 	timeout              time.Duration
+	viewToken            string
 }
 
 // proxyTimeout returns how long the attempt through the pod proxy may take. A third of the time is kept for the
@@ -144,9 +147,9 @@ func (r managerRequest) proxyTimeout() time.Duration { return r.timeout * 2 / 3 
 // fetchFromManager sends a GET request to an instance manager, and returns the body. It tries the API server's pod
 // proxy first, and a port-forward if the proxy is forbidden or cannot reach the pod.
 func (m *Managers) fetchFromManager(ctx context.Context, request managerRequest) ([]byte, error) {
-	text, err := request.fetchUntilListed(ctx, request.proxyTimeout(), m.fetchThroughProxy)
+	text, err := request.fetchUntilListed(ctx, request.proxyTimeout(), m.withViewToken(m.fetchThroughProxy))
 	if errors.Is(err, ErrManagersForbidden) || errors.Is(err, errUnreachable) {
-		forwarded, tunnelErr := request.fetchUntilListed(ctx, request.timeout, m.fetchThroughTunnel)
+		forwarded, tunnelErr := request.fetchUntilListed(ctx, request.timeout, m.withViewToken(m.fetchThroughTunnel))
 		switch {
 		case tunnelErr == nil:
 			return forwarded, nil
@@ -162,6 +165,10 @@ func (m *Managers) fetchFromManager(ctx context.Context, request managerRequest)
 // managerError turns an instance manager's response other than 200 into an error, with the first line of the body as
 // the reason. A plain 404 means that the manager is too old to know the path.
 func managerError(resp *http.Response, body []byte) error {
+	if kind, name, needsToken := strings.Cut(resp.Header.Get(managerapi.HeaderServer), "/"); needsToken {
+		return tokenRefusedError{kind: kind, name: name}
+	}
+
 	reason, _, _ := strings.Cut(strings.TrimSpace(string(body)), "\n")
 	switch {
 	case resp.StatusCode == http.StatusNotFound && (reason == "" || reason == "404 page not found"):
@@ -196,7 +203,7 @@ func (m *Managers) fetchThroughProxy(ctx context.Context, request managerRequest
 		SubResource("proxy").Suffix(path).URL()
 	target.RawQuery = query
 
-	req, err := http.NewRequestWithContext(ctx, http.MethodGet, target.String(), nil)
+	req, err := request.newHTTPRequest(ctx, target.String())
 	if err != nil {
 		return nil, err
 	}
@@ -252,7 +259,7 @@ func (m *Managers) fetchThroughTunnel(ctx context.Context, request managerReques
 
 	defer tunnel.Close()
 
-	req, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://"+tunnel.Addr()+request.path, nil)
+	req, err := request.newHTTPRequest(ctx, "http://"+tunnel.Addr()+request.path)
 	if err != nil {
 		return nil, err
 	}

@@ -14,7 +14,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume/spool"
 )
 
-// Planner answers [upload.PathPlan], one request at a time. Callers are not authenticated, so one that knows no
+// Planner answers [upload.PathPlan], one request at a time. Callers may only view the server, so one that knows no
 // upload's ID causes no statement and learns nothing.
 type Planner struct {
 	Disk spool.Disk
@@ -25,8 +25,7 @@ type Planner struct {
 	mu sync.Mutex
 }
 
-// ServeHTTP answers with the plan for importing an upload, as JSON. It makes one plan at a time. Callers are not
-// authenticated, so a request must know the ID of an upload.
+// ServeHTTP answers with the plan for importing an upload, as JSON.
 func (p *Planner) ServeHTTP(w http.ResponseWriter, req *http.Request) {
 	const maxNameBytes = 4 * 128
 
