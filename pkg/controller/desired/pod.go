@@ -44,6 +44,8 @@ type PodOptions struct {
 	// WithoutSASecret lets the pod start while the Secret with the password of sa is missing. Normally pods require the
 	// Secret, because the kubelet then keeps their copy if the Secret is deleted. It is not part of the digest.
 	WithoutSASecret bool
+	// ForceEncryption is the value of network.forceencryption if the spec has none. It is not part of the digest.
+	ForceEncryption bool
 	// PlatformUser says that the platform assigns user IDs in the namespace, as OpenShift does. It is not
 	// part of the digest.
 	PlatformUser bool
@@ -68,7 +70,7 @@ func (s Server) Pod(replica string, options PodOptions) *corev1.Pod {
 	spec.RestartPolicy = corev1.RestartPolicyAlways
 	spec.InitContainers = []corev1.Container{s.initContainer(options)}
 	spec.Containers = []corev1.Container{s.serverContainer()}
-	s.pinServerSettings(&spec.Containers[0])
+	s.pinServerSettings(&spec.Containers[0], options)
 
 	if s.Group.IsExpressWitness(replica) {
 		spec.Containers[0].Args = append(spec.Containers[0].Args, "--express-witness")

@@ -3,6 +3,7 @@ package desired
 import (
 	"encoding/json"
 	"maps"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -98,14 +99,29 @@ func (s Server) PossibleTemplatesOf(pod *corev1.Pod) []Template {
 
 // pinServerSettings makes a pod's server start with the settings and the memory limit of this spec. The configuration
 // file, which all pods share, has those of the newest spec, which may be untried or meant for a pod of another size.
-func (s Server) pinServerSettings(server *corev1.Container) {
+func (s Server) pinServerSettings(server *corev1.Container, options PodOptions) {
 	settings, _ := config.UsableSettings(s.Spec.MSSQLConf)
+	if options.ForceEncryption {
+		ofSpec := settings
+		settings = map[string]string{config.SettingForceEncryption: "1"}
+		maps.Copy(settings, ofSpec)
+	}
+
 	text, _ := json.Marshal(settings) // A map of strings always encodes.
 	// The kubelet expands $(NAME) in arguments, and reads $$ as $.
 	escaped := strings.ReplaceAll(string(text), "$", "$$")
 
 	server.Args = append(server.Args,
 		"--mssql-conf", escaped, "--memory-limit-mb", strconv.FormatInt(s.MemoryLimitMB(), 10))
+}
+
+// HasEncryptionSetting reports whether a pod pins network.forceencryption, to any value.
+func HasEncryptionSetting(pod *corev1.Pod) bool {
+	hasSetting := func(arg string) bool { return strings.Contains(arg, `"`+config.SettingForceEncryption+`":`) }
+
+	return slices.ContainsFunc(pod.Spec.Containers, func(container corev1.Container) bool {
+		return container.Name == v1alpha1.ContainerName && slices.ContainsFunc(container.Args, hasSetting)
+	})
 }
 
 // AddNameServerCheck keeps a pod from starting if it has other name servers than the proven pod, and they do not know

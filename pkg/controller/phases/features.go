@@ -37,6 +37,8 @@ func (r *Runner) AdvanceFeatures(
 func FillFeatureStatus(facts requests.Facts, view server.View) {
 	facts.Fill(view)
 	encryption.Fill(facts.Scope.Encryption, view, facts.Now)
+	facts.Scope.FillClientEncryption(view)
+	facts.Scope.FillViewToken(view)
 	facts.Scope.Directory.Fill(view, facts.Now)
 	scope.CheckKeytab(view, facts.Now)
 	facts.Scope.CheckOwnLogins(view, facts.Now)

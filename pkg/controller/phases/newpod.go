@@ -39,6 +39,7 @@ func (r *Runner) podOptions(ctx context.Context, sc *scope.Scope, replica string
 		ConfigDigest:       sc.RestartDigestOfNewPod(replica),
 		Restart:            scope.RestartID(sc.Restart),
 		WithoutSASecret:    sc.LostSecret != "",
+		ForceEncryption:    sc.NewPodsForceEncryption(),
 		PlatformUser:       platformUser,
 	}, err
 }

@@ -61,6 +61,7 @@ func (r *Runner) orderedPhases() []phase {
 		{name: "network", run: r.phaseNetwork, failureBlocks: nothing},
 		{name: "lost volumes", run: r.LostVolumes.Find, runsWhilePaused: true},
 		{name: "storage", run: r.phaseStorage, runsWhilePaused: true, failureBlocks: nothing},
+		{name: "client encryption", run: phaseClientEncryption, runsWhilePaused: true},
 		{name: "image", run: r.phaseImage, runsWhilePaused: true, failureBlocks: restarts},
 		{name: "template", run: r.phaseTemplate, failureBlocks: restarts},
 		{name: "workload", run: r.phaseWorkload, runsWhilePaused: true, hasNoTimeout: true},

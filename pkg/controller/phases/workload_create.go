@@ -11,6 +11,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/desired"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/infra/kube"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/policy/workload"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
@@ -151,7 +152,9 @@ func (r *Runner) recordAndUngate(
 	claim *corev1.PersistentVolumeClaim,
 	pod *corev1.Pod,
 ) error {
-	switch err := r.RecordPod(ctx, claim, workload.LastPod{UID: pod.UID}); {
+	record := workload.LastPod{UID: pod.UID, HasEncryptionSetting: desired.HasEncryptionSetting(pod)}
+
+	switch err := r.RecordPod(ctx, claim, record); {
 	case apierrors.IsConflict(err):
 		sc.Requeue(scope.AfterWrite)
 		return nil

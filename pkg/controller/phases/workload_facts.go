@@ -69,6 +69,7 @@ func (r *Runner) inspectPod(
 		needsRemount,
 		hasOldToken,
 		sc.TimingOutdated(pod),
+		sc.LacksForcedEncryption(pod),
 		slices.Contains(sc.Releasing, replica),
 		sc.DigestOutdated(pod),
 		r.newPodMayFixPull(sc, pod, trouble):

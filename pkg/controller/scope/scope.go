@@ -8,6 +8,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/desired"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/policy/ignoredsettings"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/policy/images"
@@ -57,6 +58,8 @@ type Scope struct {
 	// ProtectionWarning says why spec.deletionProtection has no effect, or may have none. It is "" otherwise.
 	ProtectionWarning string
 
+	// ClientEncryption is set by the phase of that name. It is "" while the PVCs are unknown.
+	ClientEncryption v1alpha1.ClientEncryption
 	// Drift is set by the phase of that name.
 	Drift Drift
 

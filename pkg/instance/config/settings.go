@@ -15,6 +15,14 @@ const (
 	settingAddress   = "network.ipaddress"
 )
 
+// SettingForceEncryption makes SQL Server accept only encrypted connections.
+const SettingForceEncryption = "network.forceencryption"
+
+// IsOn reports whether the value of a setting turns it on.
+func IsOn(value string) bool {
+	return !slices.Contains([]string{"", "0", "false"}, strings.ToLower(strings.TrimSpace(value)))
+}
+
 // UsableSettings returns the settings of spec.mssqlConf that are applied, with their keys in lower case. It leaves out
 // the settings that would stop the server or lock the operator out, and returns the reason for each in leftOut.
 func UsableSettings(conf map[string]string) (usable map[string]string, leftOut []string) {
@@ -59,9 +67,9 @@ func checkUsable(key string, conf, acceptedSettings map[string]string) error {
 func checkOperatorCanConnect(key, value string) error {
 	switch key {
 	case settingStrict:
-		if on := strings.ToLower(strings.TrimSpace(value)); on != "" && on != "0" && on != "false" {
-			return fmt.Errorf("mssqlConf: %s %q admits only clients that use TDS 8.0, so the operator could not log "+
-				"in; to encrypt all connections, set network.forceencryption", key, value)
+		if IsOn(value) {
+			return fmt.Errorf("mssqlConf: %s %q admits only clients that use TDS 8.0, so the operator could not log in",
+				key, value)
 		}
 	case settingAddress:
 		if strings.TrimSpace(value) != "0.0.0.0" {

@@ -132,6 +132,7 @@ func serverTexts() []goldenText {
 	return []goldenText{
 		{name: "create group contained", text: tsql.CreateGroup(contained, someTime)},
 		{name: "client sessions", text: tsql.ClientSessions()},
+		{name: "unencrypted sessions", text: tsql.UnencryptedSessions()},
 		{name: "application sessions", text: tsql.ApplicationSessions()},
 		{name: "end session", text: tsql.EndSession(77)},
 		{name: "is inside contained group", text: tsql.IsInsideContainedGroup()},

@@ -183,20 +183,29 @@ func (c client) check(t *testing.T, name string, to connstr.Target) {
 	}
 }
 
-// dotNet is System.Data.SqlClient, which PowerShell brings.
-func dotNet(t *testing.T) client {
+// powerShell returns a function that gives a connection string and a query to System.Data.SqlClient, which PowerShell
+// brings.
+func powerShell(t *testing.T) func(input string, env ...string) (answer, error) {
 	programs := clients.Conda(t, "powershell=7.6.6")
 
-	return func(to connstr.Target) (answer, error) {
-		env := []string{
-			"SSL_CERT_FILE=" + filepath.Join(to.Dir, connstr.FileCA), "HOME=" + t.TempDir(),
-			"POWERSHELL_TELEMETRY_OPTOUT=1", "POWERSHELL_UPDATECHECK=Off", "DOTNET_SYSTEM_GLOBALIZATION_INVARIANT=1",
-		}
+	return func(input string, env ...string) (answer, error) {
+		env = append(env, "HOME="+t.TempDir(),
+			"POWERSHELL_TELEMETRY_OPTOUT=1", "POWERSHELL_UPDATECHECK=Off", "DOTNET_SYSTEM_GLOBALIZATION_INVARIANT=1")
 
-		return try(t, env, text(t, to, connstr.DotNet)+"\n"+whoAmI, filepath.Join(programs, "pwsh"),
+		return try(t, env, input, filepath.Join(programs, "pwsh"),
 			"-NoProfile", "-NonInteractive", "-File", "testdata/dotnet.ps1")
 	}
 }
+
+func dotNet(t *testing.T) client {
+	ask := powerShell(t)
+
+	return func(to connstr.Target) (answer, error) {
+		return ask(text(t, to, connstr.DotNet)+"\n"+whoAmI, "SSL_CERT_FILE="+filepath.Join(to.Dir, connstr.FileCA))
+	}
+}
+
+func nodeModules(t *testing.T) string { return clients.NPM(t, "mssql@12.8.9", "tedious@19.2.2") }
 
 // jdbc is Microsoft's driver for Java. It gets the properties that the manual names.
 func jdbc(t *testing.T) client {
@@ -274,7 +283,7 @@ func TestReadersReachAPrimaryThatNamesAPartnerOnlyWithoutTheirIntent(t *testing.
 // The package mssql of Node reads the strings of .NET with a parser of its own.
 func TestDotNet_Node(t *testing.T) {
 	t.Parallel()
-	modules := clients.NPM(t, "mssql@12.8.9", "tedious@19.2.2")
+	modules := nodeModules(t)
 	l := odd("")
 
 	to := applications.Start(t, 1, l)[0]
@@ -293,10 +302,11 @@ func TestDotNet_Node(t *testing.T) {
 		run(t, env, text(t, to, connstr.DotNet)+"\n"+whoAmI, "node", "testdata/dotnet.js"))
 }
 
-// FreeTDS' driver, registered under the name that the strings have, reads them as Microsoft's does, but for a closing
-// brace in a value: it does not know that it is doubled.
-func TestODBC(t *testing.T) {
-	t.Parallel()
+const python = "/usr/bin/python3" // Debian's, for which its packages are
+
+// freeTDS returns the environment in which FreeTDS' driver has the name of Microsoft's.
+func freeTDS(t *testing.T) (env []string) {
+	t.Helper()
 
 	driver, err := filepath.Glob("/usr/lib/*/odbc/libtdsodbc.so")
 	if err != nil {
@@ -307,7 +317,6 @@ func TestODBC(t *testing.T) {
 		clients.Missing(t, "FREETDS' ODBC DRIVER", "Install tdsodbc.")
 	}
 
-	const python = "/usr/bin/python3" // Debian's, for which its packages are
 	if err := exec.CommandContext(t.Context(), python, "-c", "import pyodbc, sqlalchemy").Run(); err != nil {
 		clients.Missing(t, "PYODBC OR SQLALCHEMY", "Install python3-pyodbc and python3-sqlalchemy.")
 	}
@@ -318,7 +327,14 @@ func TestODBC(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	env := []string{"ODBCSYSINI=" + dir, "ODBCINSTINI=odbcinst.ini", "LC_ALL=C.UTF-8"}
+	return []string{"ODBCSYSINI=" + dir, "ODBCINSTINI=odbcinst.ini", "LC_ALL=C.UTF-8"}
+}
+
+// FreeTDS' driver reads the strings as Microsoft's does, but for a closing brace in a value: it does not know that it
+// is doubled.
+func TestODBC(t *testing.T) {
+	t.Parallel()
+	env := freeTDS(t)
 	l := odd("}")
 
 	to := applications.Start(t, 1, l)[0]

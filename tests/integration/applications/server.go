@@ -26,8 +26,8 @@ const (
 // Login is one on the server, and the database that it may use.
 type Login struct{ Name, Password, Database string }
 
-// Start runs servers whose certificate an authority signed, each with a login that may use one database. The
-// authority's certificate lies in the targets' Dir.
+// Start runs servers that force encryption with a certificate that an authority signed, each with a login that may use
+// one database. The authority's certificate lies in the targets' Dir.
 func Start(t testing.TB, n int, l Login) []connstr.Target {
 	t.Helper()
 	_, targets := startCluster(t, n, l)
@@ -103,7 +103,7 @@ func startCluster(t testing.TB, n int, l Login) (*simserver.Cluster, []connstr.T
 
 	cluster := simserver.StartCluster(t, n, simserver.ClusterOptions{
 		Name:   "demo",
-		Change: func(_ int, c *simserver.Config) { c.Certificate = pair },
+		Change: func(_ int, c *simserver.Config) { c.Certificate, c.ForceEncryption = pair, true },
 	})
 
 	var out []connstr.Target

@@ -36,6 +36,7 @@ func (o *Options) restartInstance(ctx context.Context, result *change.Result) er
 		plan.Add("effect", "the server is down until it has restarted: there is no other replica")
 		o.addMajorUpgrade(plan, instance.Status.Version, instance.Status.Image, instance.Status.Backup)
 		o.addMissingPullSecret(ctx, plan, instance)
+		o.addForcedEncryption(ctx, plan)
 
 		request, err := o.confirmAndSend(ctx, result, plan)
 		if err != nil || request == nil {

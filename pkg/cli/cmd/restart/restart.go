@@ -33,6 +33,8 @@ type Options struct {
 	imagePullWatch imagepull.Watch
 	// plansUpgrade is true if the plan has named an upgrade to a newer major version.
 	plansUpgrade bool
+	// plansEncryption is true if the plan has said that clients must encrypt afterwards.
+	plansEncryption bool
 }
 
 // New returns the restart command.
@@ -46,7 +48,10 @@ func New(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
 Secondaries are restarted first, each after the previous one has caught up. Then comes one switchover, and the
 old primary is restarted last. If the settings of the group let no other replica take over automatically, the
 plan says so, and writes stop while the primary restarts. The request is stored in the group: the operator
-continues if this command, or the operator itself, is interrupted.`,
+continues if this command, or the operator itself, is interrupted.
+
+If status.clientEncryption is Pending, a restart of all replicas makes SQL Server force encryption. The plan then
+names the sessions that are not encrypted.`,
 		Example: fmt.Sprintf(`  # all replicas, with one switchover
   %[1]s restart demo --reason "new kernel"
 
@@ -121,6 +126,7 @@ func (o *Options) run(ctx context.Context, result *change.Result) error {
 		}
 	}
 
+	o.plansEncryption = pending.ForceEncryption
 	result.RequestID = pending.ID
 	result.Request = pending
 
@@ -154,6 +160,7 @@ func (o *Options) confirmAndSend(
 			Upgrade: o.plansUpgrade,
 		})
 		request.AllowDataLoss = losesFiles
+		request.ForceEncryption = o.plansEncryption
 		// Expect no particular configuration sequence number, because it may change while replicas restart.
 		request.ExpectedSequence = 0
 
@@ -225,6 +232,7 @@ func (o *Options) checkAndPlan(ctx context.Context) (*change.Plan, error) {
 	}
 
 	o.addEffectOnWrites(plan)
+	o.addForcedEncryption(ctx, plan)
 
 	plan.Add("after",
 		"each replica catches up before the next one restarts; the operator continues without this command")
@@ -392,7 +400,7 @@ func (o *Options) followRestart(ctx context.Context, result *change.Result, requ
 // describeWork returns what the verb waits for, once the result has the request's ID and the order of the restarts.
 func (o *Options) describeWork(result *change.Result) steps.Work {
 	work := steps.Work{Job: steps.Restart, RequestID: result.RequestID, Restarts: result.Order}
-	if len(result.Order) > 1 {
+	if len(result.Order) > 1 && !o.plansEncryption {
 		work.WayOut = "to restart no more replicas: " + o.Command("cancel", result.RequestID)
 	}
 

@@ -71,6 +71,16 @@ func (a *Admin) Database(ctx context.Context, replica, name string) (row *mssql.
 	return row, err
 }
 
+// UnencryptedSessions returns the rows of [tsql.UnencryptedSessions] on a replica.
+func (a *Admin) UnencryptedSessions(ctx context.Context, replica string) (rows []mssql.Row, err error) {
+	err = a.withSession(ctx, replica, func(ctx context.Context, c mssql.Conn) (err error) {
+		rows, err = mssql.Rows(c.Query(ctx, tsql.UnencryptedSessions()))
+		return err
+	})
+
+	return rows, err
+}
+
 // withSession logs in to a replica as sa and calls use with the connection.
 func (a *Admin) withSession(ctx context.Context, replica string, use func(context.Context, mssql.Conn) error) error {
 	config, err := a.call.Factory.RESTConfig()

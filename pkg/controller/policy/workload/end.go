@@ -33,6 +33,9 @@ type LastPod struct {
 	Unstarted bool `json:"unstarted,omitempty"`
 	// Ended says how the pod was proven to have stopped. It is empty until then.
 	Ended string `json:"ended,omitempty"`
+	// HasEncryptionSetting is true if the pod has network.forceencryption. It tells a resource that is created again on
+	// this volume whether its clients are used to the default.
+	HasEncryptionSetting bool `json:"encryptionSetting,omitempty"`
 	// Attachments are those of all volumes of an instance that can move.
 	Attachments []Attachment `json:"attachments,omitempty"`
 }
