@@ -2089,7 +2089,7 @@ spec:
                 description: 'Settings for SQL Server''s configuration file mssql.conf,
                   written as "section.key": "value", for example "memory.memorylimitmb":
                   "4096". A change restarts the servers. Settings that the operator
-                  manages are rejected.'
+                  manages are rejected. "network.forceencryption" is "1" by default.'
                 maxProperties: 64
                 type: object
                 x-kubernetes-validations:
@@ -3966,6 +3966,11 @@ spec:
                     format: date-time
                     type: string
                 type: object
+              clientEncryption:
+                description: 'Whether clients must encrypt their connections. Forced:
+                  they must. Optional: mssqlConf turns that off. Pending: they must
+                  after the next kubectl mssql restart of all replicas.'
+                type: string
               commitRule:
                 description: How many secondaries must have a commit before it is
                   acknowledged.
@@ -5890,6 +5895,10 @@ spec:
                 x-kubernetes-list-type: set
               version:
                 description: Version of SQL Server on the primary.
+                type: string
+              viewToken:
+                description: Token with which the plugin reads the reports of the
+                  instance managers. It gives no access to data.
                 type: string
               waiting:
                 description: What the operator is waiting for while the group is not
@@ -8565,7 +8574,7 @@ spec:
                 description: 'Settings for SQL Server''s configuration file mssql.conf,
                   written as "section.key": "value", for example "memory.memorylimitmb":
                   "4096". A change restarts the servers. Settings that the operator
-                  manages are rejected.'
+                  manages are rejected. "network.forceencryption" is "1" by default.'
                 maxProperties: 64
                 type: object
                 x-kubernetes-validations:
@@ -10152,6 +10161,11 @@ spec:
                     format: date-time
                     type: string
                 type: object
+              clientEncryption:
+                description: 'Whether clients must encrypt their connections. Forced:
+                  they must. Optional: mssqlConf turns that off. Pending: they must
+                  after the next kubectl mssql restart of all replicas.'
+                type: string
               conditions:
                 description: State of the instance in detail. Each condition has a
                   reason, which kubectl mssql explain REASON explains.
@@ -11071,6 +11085,10 @@ spec:
               version:
                 description: Version of SQL Server that is running, for example 16.0.4195.2.
                 type: string
+              viewToken:
+                description: Token with which the plugin reads the reports of the
+                  instance managers. It gives no access to data.
+                type: string
               volume:
                 description: State of the data volume.
                 properties:
@@ -11386,7 +11404,7 @@ spec:
                 description: 'What happens to a role, grant or database that is removed
                   from databases. Additive: the login keeps it. Exact: the operator
                   revokes what it has granted itself, and never what a person has
-                  granted. Default Additive.'
+                  granted. Default Exact.'
                 enum:
                 - Additive
                 - Exact
@@ -11738,6 +11756,57 @@ spec:
                       - name
                       type: object
                     type: array
+                  forgotten:
+                    description: What the operator had granted, and the spec no longer
+                      named, when Exact became the default. It is not revoked.
+                    items:
+                      properties:
+                        database:
+                          description: Name of the database.
+                          type: string
+                        grants:
+                          description: Permissions that the operator has granted to
+                            the user.
+                          items:
+                            properties:
+                              permissions:
+                                description: Permissions, in capital letters.
+                                items:
+                                  enum:
+                                  - SELECT
+                                  - INSERT
+                                  - UPDATE
+                                  - DELETE
+                                  - EXECUTE
+                                  - REFERENCES
+                                  - VIEW DEFINITION
+                                  type: string
+                                minItems: 1
+                                type: array
+                                x-kubernetes-list-type: set
+                              schema:
+                                description: 'Name of the schema, without brackets.
+                                  Default: the whole database. If the schema does
+                                  not exist yet, only this grant waits for it.'
+                                maxLength: 128
+                                minLength: 1
+                                type: string
+                            required:
+                            - permissions
+                            type: object
+                          type: array
+                        roles:
+                          description: Roles to which the operator has added the user.
+                          items:
+                            type: string
+                          type: array
+                        user:
+                          description: True if the operator has created the user.
+                          type: boolean
+                      required:
+                      - database
+                      type: object
+                    type: array
                   granted:
                     description: What the operator itself has granted. With rights
                       Exact it revokes what the spec no longer names of this.
@@ -11798,6 +11867,13 @@ spec:
                       false while a database cannot be read, and under an instance
                       manager of release 0.2.0.
                     type: boolean
+                  policy:
+                    description: Value of spec.rights, or its default, under which
+                      granted was written. It is absent up to release 0.8.0.
+                    enum:
+                    - Additive
+                    - Exact
+                    type: string
                 type: object
               sid:
                 description: SID of the login in SQL Server, in hexadecimal digits.

@@ -2080,7 +2080,7 @@ spec:
                 description: 'Settings for SQL Server''s configuration file mssql.conf,
                   written as "section.key": "value", for example "memory.memorylimitmb":
                   "4096". A change restarts the servers. Settings that the operator
-                  manages are rejected.'
+                  manages are rejected. "network.forceencryption" is "1" by default.'
                 maxProperties: 64
                 type: object
                 x-kubernetes-validations:
@@ -3957,6 +3957,11 @@ spec:
                     format: date-time
                     type: string
                 type: object
+              clientEncryption:
+                description: 'Whether clients must encrypt their connections. Forced:
+                  they must. Optional: mssqlConf turns that off. Pending: they must
+                  after the next kubectl mssql restart of all replicas.'
+                type: string
               commitRule:
                 description: How many secondaries must have a commit before it is
                   acknowledged.
@@ -5881,6 +5886,10 @@ spec:
                 x-kubernetes-list-type: set
               version:
                 description: Version of SQL Server on the primary.
+                type: string
+              viewToken:
+                description: Token with which the plugin reads the reports of the
+                  instance managers. It gives no access to data.
                 type: string
               waiting:
                 description: What the operator is waiting for while the group is not

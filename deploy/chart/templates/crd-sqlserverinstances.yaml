@@ -1649,7 +1649,7 @@ spec:
                 description: 'Settings for SQL Server''s configuration file mssql.conf,
                   written as "section.key": "value", for example "memory.memorylimitmb":
                   "4096". A change restarts the servers. Settings that the operator
-                  manages are rejected.'
+                  manages are rejected. "network.forceencryption" is "1" by default.'
                 maxProperties: 64
                 type: object
                 x-kubernetes-validations:
@@ -3236,6 +3236,11 @@ spec:
                     format: date-time
                     type: string
                 type: object
+              clientEncryption:
+                description: 'Whether clients must encrypt their connections. Forced:
+                  they must. Optional: mssqlConf turns that off. Pending: they must
+                  after the next kubectl mssql restart of all replicas.'
+                type: string
               conditions:
                 description: State of the instance in detail. Each condition has a
                   reason, which kubectl mssql explain REASON explains.
@@ -4154,6 +4159,10 @@ spec:
                 x-kubernetes-list-type: atomic
               version:
                 description: Version of SQL Server that is running, for example 16.0.4195.2.
+                type: string
+              viewToken:
+                description: Token with which the plugin reads the reports of the
+                  instance managers. It gives no access to data.
                 type: string
               volume:
                 description: State of the data volume.

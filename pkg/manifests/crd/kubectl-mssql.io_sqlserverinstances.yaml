@@ -1498,7 +1498,7 @@ spec:
               mssqlConf:
                 additionalProperties:
                   type: string
-                description: 'Settings for SQL Server''s configuration file mssql.conf, written as "section.key": "value", for example "memory.memorylimitmb": "4096". A change restarts the servers. Settings that the operator manages are rejected.'
+                description: 'Settings for SQL Server''s configuration file mssql.conf, written as "section.key": "value", for example "memory.memorylimitmb": "4096". A change restarts the servers. Settings that the operator manages are rejected. "network.forceencryption" is "1" by default.'
                 maxProperties: 64
                 type: object
                 x-kubernetes-validations:
@@ -2826,6 +2826,9 @@ spec:
                     format: date-time
                     type: string
                 type: object
+              clientEncryption:
+                description: 'Whether clients must encrypt their connections. Forced: they must. Optional: mssqlConf turns that off. Pending: they must after the next kubectl mssql restart of all replicas.'
+                type: string
               conditions:
                 description: State of the instance in detail. Each condition has a reason, which kubectl mssql explain REASON explains.
                 items:
@@ -3656,6 +3659,9 @@ spec:
                 x-kubernetes-list-type: atomic
               version:
                 description: Version of SQL Server that is running, for example 16.0.4195.2.
+                type: string
+              viewToken:
+                description: Token with which the plugin reads the reports of the instance managers. It gives no access to data.
                 type: string
               volume:
                 description: State of the data volume.

@@ -188,7 +188,7 @@ spec:
                 - message: passwordSecretRef needs both name and key
                   rule: has(self.name) && size(self.name) > 0 && size(self.key) > 0
               rights:
-                description: 'What happens to a role, grant or database that is removed from databases. Additive: the login keeps it. Exact: the operator revokes what it has granted itself, and never what a person has granted. Default Additive.'
+                description: 'What happens to a role, grant or database that is removed from databases. Additive: the login keeps it. Exact: the operator revokes what it has granted itself, and never what a person has granted. Default Exact.'
                 enum:
                 - Additive
                 - Exact
@@ -505,6 +505,53 @@ spec:
                       - name
                       type: object
                     type: array
+                  forgotten:
+                    description: What the operator had granted, and the spec no longer named, when Exact became the default. It is not revoked.
+                    items:
+                      properties:
+                        database:
+                          description: Name of the database.
+                          type: string
+                        grants:
+                          description: Permissions that the operator has granted to the user.
+                          items:
+                            properties:
+                              permissions:
+                                description: Permissions, in capital letters.
+                                items:
+                                  enum:
+                                  - SELECT
+                                  - INSERT
+                                  - UPDATE
+                                  - DELETE
+                                  - EXECUTE
+                                  - REFERENCES
+                                  - VIEW DEFINITION
+                                  type: string
+                                minItems: 1
+                                type: array
+                                x-kubernetes-list-type: set
+                              schema:
+                                description: 'Name of the schema, without brackets. Default: the whole database. If the schema does not exist yet, only this grant waits for it.'
+                                maxLength: 128
+                                minLength: 1
+                                type: string
+                            required:
+                            - permissions
+                            type: object
+                          type: array
+                        roles:
+                          description: Roles to which the operator has added the user.
+                          items:
+                            type: string
+                          type: array
+                        user:
+                          description: True if the operator has created the user.
+                          type: boolean
+                      required:
+                      - database
+                      type: object
+                    type: array
                   granted:
                     description: What the operator itself has granted. With rights Exact it revokes what the spec no longer names of this.
                     items:
@@ -558,6 +605,12 @@ spec:
                   known:
                     description: True if databases was read from the server. It is false while a database cannot be read, and under an instance manager of release 0.2.0.
                     type: boolean
+                  policy:
+                    description: Value of spec.rights, or its default, under which granted was written. It is absent up to release 0.8.0.
+                    enum:
+                    - Additive
+                    - Exact
+                    type: string
                 type: object
               sid:
                 description: SID of the login in SQL Server, in hexadecimal digits. If the login disappears, a person dropped it, and the operator does not create it again. Another login of its name is not touched.
