@@ -78,6 +78,9 @@ type ReplicaStatus struct {
 	// +listType=map
 	// +listMapKey=name
 	Databases []ReplicaDatabaseStatus `json:"databases,omitempty"`
+	// Databases of the group in which the replica has recorded damaged pages, at most 50.
+	// +listType=atomic
+	DamagedDatabases []string `json:"damagedDatabases,omitempty"`
 	// What is wrong with the replica.
 	Message string `json:"message,omitempty"`
 }

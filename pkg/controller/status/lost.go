@@ -51,17 +51,15 @@ func describeDamage(f GroupFacts, replica *ag.Replica) string {
 	}
 
 	hadTimeToStart := min(replica.Manager.StartedAgo, primary.Manager.GrantedAgo) > databaseStartTime
+	withDamagedPages := replica.DatabasesWithDamagedPages()
 
 	var texts []string
 	for _, db := range replica.Local.Databases {
-		hasDamagedPages := slices.ContainsFunc(replica.Manager.DamagedDatabases, func(damaged ag.DamagedDatabase) bool {
-			return strings.EqualFold(damaged.Name, db.Name)
-		})
 		switch {
 		case len(texts) == maxNamedDamaged: // the message names no more
 		case db.State == ag.DatabaseSuspect, hadTimeToStart && replica.IsPendingWhileConnected(db):
 			texts = append(texts, "database "+db.Name+" is "+string(db.State))
-		case hasDamagedPages:
+		case slices.Contains(withDamagedPages, db.Name):
 			texts = append(texts, "database "+db.Name+" has damaged pages (msdb.dbo.suspect_pages)")
 		}
 	}

@@ -1,6 +1,7 @@
 package status
 
 import (
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -125,6 +126,11 @@ func TestLostAndDamagedVolumesInTheStatus(t *testing.T) {
 
 		if s := statusOf(f); s.Phase == v1alpha1.PhaseHealthy {
 			t.Errorf("%s: the group counts as healthy", name)
+		}
+
+		isListed := func(r v1alpha1.ReplicaStatus) bool { return len(r.DamagedDatabases) > 0 }
+		if listed := slices.ContainsFunc(statusOf(f).ReplicaStatuses, isListed); listed != (name == "damaged pages") {
+			t.Errorf("%s: a replica lists damaged databases: %t", name, listed)
 		}
 
 		if got := FindCondition(statusOf(f).Conditions, c.condition); got.Reason != c.reason ||

@@ -253,6 +253,7 @@ func fillReplicaServerState(status *v1alpha1.ReplicaStatus, f GroupFacts, replic
 	status.SynchronizationState = string(worstSyncState(replica))
 
 	status.Databases = databasesNotCaughtUp(replica)
+	status.DamagedDatabases = replica.DatabasesWithDamagedPages()
 
 	status.LagOverSeconds = coarseLag(f, replica)
 	status.Lagging = status.LagOverSeconds > 0

@@ -49,8 +49,8 @@ func lostVolumeEntries() []Entry {
 			Title: "A secondary has a damaged database",
 			Summary: "A database on a secondary is SUSPECT, or SQL Server has recorded pages there that it could not " +
 				"read and has not repaired. " +
-				"The cause is usually the disk. After a failover to this replica, " +
-				"applications would get the damaged copy.",
+				"The cause is usually the disk. No switchover goes to this replica. A failover goes to one with " +
+				"damaged pages only if no intact replica can take over as safely.",
 			Steps: []Step{
 				do("Repair the replica's disk. If the database stays damaged, the replica must be rebuilt. "+
 					"To see the errors", plugin("logs", atServer, atReplica, "--errorlog")),

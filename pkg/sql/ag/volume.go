@@ -1,5 +1,7 @@
 package ag
 
+import "strings"
+
 // VolumeLoss is why a replica's copy of the databases is lost or about to be. The data volume and the log volume
 // are one unit: the loss of either is the loss of the copy.
 type VolumeLoss string
@@ -28,6 +30,19 @@ const (
 type DamagedDatabase struct {
 	Name  string `json:"name"`
 	Pages int64  `json:"pages"`
+}
+
+// DatabasesWithDamagedPages returns the databases of the group in which the replica has recorded damaged pages.
+func (r *Replica) DatabasesWithDamagedPages() (names []string) {
+	for _, damaged := range r.Manager.DamagedDatabases {
+		for _, db := range r.Local.Databases {
+			if strings.EqualFold(db.Name, damaged.Name) {
+				names = append(names, db.Name)
+			}
+		}
+	}
+
+	return names
 }
 
 // IsPendingWhileConnected reports whether a secondary's database is RECOVERY_PENDING although a primary is connected to

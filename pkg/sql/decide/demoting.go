@@ -72,7 +72,7 @@ func (v *view) continueDemoting(d *draft, op *ag.Operation) verdict {
 	case state == holderWriting:
 		// The primary still writes, so check the target again before interrupting it. In a self-promotion, the primary
 		// is taken offline only to be promoted again. It is then its own target, and needs no check.
-		if refused := v.whyNoSwitchoverTo(target); refused.applies() && !isSelfPromotion(op) {
+		if refused := v.whySwitchoverIsUnsafe(target); refused.applies() && !isSelfPromotion(op) {
 			return v.cancelOperation(d, op, op.Target+": "+refused.why)
 		}
 
@@ -216,6 +216,8 @@ func (v *view) substituteTarget(op *ag.Operation, primary *ag.Replica) *ag.Repli
 
 	plannedTarget := v.snapshot.Find(op.Target)
 
+	var substitutes []*ag.Replica
+
 	for _, replica := range v.countedSecondaries(primary) {
 		mayTakeOver := replica.Mode == ag.ModeSynchronous && v.canWinAutomatically(replica)
 		// Promoting a newer major version upgrades the databases for good. That is acceptable only if the planned
@@ -224,11 +226,15 @@ func (v *view) substituteTarget(op *ag.Operation, primary *ag.Replica) *ag.Repli
 			(plannedTarget == nil || replica.WouldUpgradeDatabases(plannedTarget))
 
 		if mayTakeOver && !unplannedUpgrade && v.whyTargetIsIncomplete(replica, primary) == "" {
-			return replica
+			substitutes = append(substitutes, replica)
 		}
 	}
 
-	return nil
+	if len(substitutes) == 0 {
+		return nil
+	}
+
+	return preferIntact(substitutes, "" /* none to avoid */)[0]
 }
 
 // canWinAutomatically reports whether the operator may promote this replica without a person's request.
@@ -385,9 +391,18 @@ func (v *view) canSwitchOverTo(target *ag.Replica) bool {
 	return v.whyNoSwitchoverTo(target).isNone()
 }
 
-// whyNoSwitchoverTo returns why a running primary may not switch over to the target, or a zero refusal. The target
-// must be a candidate as in a failover, and the primary must also report it as synchronized.
+// whyNoSwitchoverTo returns why a running primary may not switch over to the target, or a zero refusal.
 func (v *view) whyNoSwitchoverTo(target *ag.Replica) refusal {
+	if refused := v.whySwitchoverIsUnsafe(target); refused.applies() {
+		return refused
+	}
+
+	return refuseDamagedTarget(target)
+}
+
+// whySwitchoverIsUnsafe returns why a switchover to the target could lose commits or the primary, or a zero refusal.
+// The target must be a candidate as in a failover, and the primary must also report it as synchronized.
+func (v *view) whySwitchoverIsUnsafe(target *ag.Replica) refusal {
 	if target == nil {
 		return newRefusal("R12", "it is not in the spec")
 	}

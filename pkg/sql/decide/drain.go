@@ -181,8 +181,8 @@ func (v *view) targetWorthWaitingFor(primary *ag.Replica) string {
 		// The pod that replaces a terminating one is not scheduled to a node that is being drained.
 		willBeOnStayingNode := nodeIsNotDraining(replica) || replica.Pod.Terminating
 
-		// There is no need to wait for a replica that can take over already.
-		if mayTakeOver && willBeOnStayingNode && !v.canSwitchOverTo(replica) {
+		// There is no need to wait for a replica that has caught up already.
+		if mayTakeOver && willBeOnStayingNode && v.whySwitchoverIsUnsafe(replica).applies() {
 			return replica.Name
 		}
 	}

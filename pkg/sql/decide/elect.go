@@ -374,7 +374,8 @@ func (e *elector) ineligibleReplicaAhead(candidate *ag.Replica, countedReplicas 
 }
 
 // bestCandidate returns the name of the winner among the candidates, or "". It keeps those with the most transaction
-// log. Among them, the replica that the options prefer wins, or else a convenient one with the oldest major version.
+// log. Among them, the replica that the options prefer wins, or else a convenient one with the oldest major version,
+// if possible without damaged pages.
 //
 // lastPrimary is nil unless the election relies on the last primary instead of a quorum.
 func (e *elector) bestCandidate(candidates []*ag.Replica, lastPrimary *ag.Replica) string {
@@ -391,6 +392,7 @@ func (e *elector) bestCandidate(candidates []*ag.Replica, lastPrimary *ag.Replic
 	}
 
 	candidates = preferLeaseReaders(withOldestVersion(candidates, e.options.avoid))
+	candidates = preferIntact(candidates, e.options.avoid)
 
 	return e.mostConvenientCandidate(candidates, e.options.avoid)
 }

@@ -1,6 +1,7 @@
 package decide
 
 import (
+	"cmp"
 	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
@@ -37,7 +38,7 @@ func ruleHandover(v *view, d *draft) verdict {
 		return tryNextRule
 	}
 
-	target := v.switchoverTarget()
+	target := cmp.Or(v.switchoverTarget(), v.damagedHandoverTarget(primary))
 	if target == "" {
 		d.reportFinding(primary.Name, ag.SymptomNone, "%s and no replica can take over without data loss now: %s",
 			why, v.whySecondariesAreNotReady(primary.Name))

@@ -77,6 +77,7 @@ type server struct {
 	outside  []string         // its databases outside the group
 	audit    ag.DatabaseState // of a second database, where there is one
 	damaged  bool             // dbState shows on a secondary too
+	badPages []ag.DamagedDatabase
 	leaseEnd time.Duration
 	endpoint ag.EndpointState
 	latched  bool // 41104

@@ -71,6 +71,7 @@ func (w *world) replica(s, primary *server) ag.Replica {
 		r.Manager = s.mgr.ManagerStatus(w.now)
 		r.Manager.StartedAt = epochStart.Add(s.started)
 		r.Manager.HasVolumeLock = true
+		r.Manager.DamagedDatabases = s.badPages
 		w.probe(s, &r.Manager)
 	case s.gone:
 		r.Manager.Reach = ag.ReachNoPod

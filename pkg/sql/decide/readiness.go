@@ -30,7 +30,7 @@ func ruleReadiness(v *view, d *draft) {
 }
 
 // handoverTarget returns the replica that would take over if the primary's pod were deleted, or "". None
-// would with clusterType NONE.
+// would with clusterType NONE. One with damaged pages does not count, so that no rollout deletes that pod.
 func (v *view) handoverTarget(primary *ag.Replica, readiness []ag.Readiness) string {
 	if primary == nil || !v.policy.IsClusterTypeExternal {
 		return ""
@@ -43,7 +43,7 @@ func (v *view) handoverTarget(primary *ag.Replica, readiness []ag.Readiness) str
 
 	// Otherwise an ordinary failover follows.
 	for _, candidate := range readiness {
-		if candidate.CanBePromoted {
+		if candidate.CanBePromoted && !hasDamagedPages(v.snapshot.Find(candidate.Replica)) {
 			return candidate.Replica
 		}
 	}
@@ -241,7 +241,9 @@ func (v *view) whySecondariesAreNotReady(primaryName string) string {
 			continue
 		}
 
-		if readiness := v.readinessOf(replica, primary, elected); !readiness.CanBePromoted {
+		if damaged := refuseDamagedTarget(replica); damaged.applies() {
+			reasons = append(reasons, replica.Name+": "+damaged.why)
+		} else if readiness := v.readinessOf(replica, primary, elected); !readiness.CanBePromoted {
 			reasons = append(reasons, replica.Name+": "+readiness.Message)
 		}
 	}

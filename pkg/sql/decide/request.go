@@ -304,9 +304,9 @@ func (v *view) startRequestedForce(d *draft, request *ag.Request, primary *ag.Re
 
 	cause := requestCause(request)
 
-	if primary != nil && v.canSwitchOverTo(target) {
+	if primary != nil && v.whySwitchoverIsUnsafe(target).isNone() {
 		// A switchover reaches the same target and loses nothing in the group. The consent to data loss covers the
-		// databases outside it.
+		// databases outside it, and the target's damaged pages.
 		return v.startSwitchover(d, ag.OperationSwitchover, target.Name, cause, v.policy.MaxSwitchoverDelay, request)
 	}
 

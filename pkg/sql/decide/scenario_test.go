@@ -42,6 +42,7 @@ import (
 //	slow 20s [late]                how long a promotion takes; late: FAILOVER is not answered in time
 //	slow 20s pending [redo]        the server shows that it is under way; redo: and how far it is
 //	audit STATE R…                 the state of a second database there; with RECOVERY_PENDING, FAILOVER is refused
+//	pages R [DB…]                  its databases with damaged pages
 //	outside R [DB…]                its databases outside the group
 //	verdict                        what the status says about writes
 //	lease delete|old|foreign|keep|restore|uncounted
@@ -225,6 +226,11 @@ func (w *world) command(t *testing.T, d *datadriven.TestData) string {
 	case "audit":
 		for _, a := range d.CmdArgs[1:] {
 			w.find(a.Key).audit = ag.DatabaseState(positionalArgument(d, 0))
+		}
+	case "pages":
+		s.badPages = nil
+		for _, a := range d.CmdArgs[1:] {
+			s.badPages = append(s.badPages, ag.DamagedDatabase{Name: a.Key, Pages: 1})
 		}
 	case "outside":
 		s.outside = nil

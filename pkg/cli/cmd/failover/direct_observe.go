@@ -144,6 +144,8 @@ func observedReplicaStatus(replica ag.Replica, report agops.Report) v1alpha1.Rep
 		SequenceNumber: replica.Local.Sequence,
 		Fenced:         replica.Fenced,
 		Reachable:      replica.Local.Responded(),
+
+		DamagedDatabases: replica.DatabasesWithDamagedPages(),
 	}
 	if replica.Mode == ag.ModeSynchronous {
 		replicaStatus.AvailabilityMode = v1alpha1.SynchronousCommit

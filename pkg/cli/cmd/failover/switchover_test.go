@@ -37,6 +37,22 @@ func TestASwitchoverIsPossibleWithoutAutomaticFailover(t *testing.T) {
 	}
 }
 
+func TestASwitchoverPassesOverDamagedPages(t *testing.T) {
+	t.Parallel()
+	a := clitest.Start(t)
+	damaged := func(replica *v1alpha1.ReplicaStatus) { replica.DamagedDatabases = []string{"orders"} }
+	a.Add(t, verbtest.Sales(verbtest.WithReplica(1, damaged)))
+
+	got := verbtest.Run(t, a, "failover", "sales", "--to", "sales-1", "--dry-run")
+	if got.Code != exit.Refused || !strings.Contains(got.Stdout+got.Stderr, "damaged pages") {
+		t.Error(got)
+	}
+
+	if got := verbtest.Run(t, a, "failover", "sales", "--dry-run"); !strings.Contains(got.Stdout, "promote sales-2") {
+		t.Error(got)
+	}
+}
+
 // The operator responds a moment before the status names the new primary. A script continues with sql,
 // which needs that name.
 func TestASwitchoverEndsWhenTheNewPrimaryIsKnown(t *testing.T) {

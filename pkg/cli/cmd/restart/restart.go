@@ -340,6 +340,12 @@ func (o *Options) describeRefusals(group *v1alpha1.SQLServerAvailabilityGroup) s
 	const maxNamedDatabases = 3
 
 	var reasons []string
+	for _, replica := range group.Status.ReplicaStatuses {
+		if len(replica.DamagedDatabases) > 0 && replica.Name != group.Status.PrimaryReplica {
+			reasons = append(reasons, replica.Name+" has damaged pages")
+		}
+	}
+
 	for _, database := range group.Status.OutsideDatabases {
 		// A database that is still outside the group on some replicas prevents no promotion.
 		if database.Reason == v1alpha1.ReasonJoining && len(database.Replicas) == 0 {

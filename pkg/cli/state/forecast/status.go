@@ -135,6 +135,12 @@ func replicaOf(group *v1alpha1.SQLServerAvailabilityGroup, spec ag.ReplicaPolicy
 	}
 
 	replica.Local = ag.Local{Reach: ag.ReachOK, Role: role, Sequence: status.SequenceNumber, Version: status.Version}
+
+	replica.Local.Databases = synchronizedCopies(status.DamagedDatabases)
+	for _, name := range status.DamagedDatabases {
+		replica.Manager.DamagedDatabases = append(replica.Manager.DamagedDatabases, ag.DamagedDatabase{Name: name})
+	}
+
 	if role == ag.RolePrimary {
 		replica.Pod.RoleLabel = ag.RolePrimary
 		replica.Local.Databases = synchronizedCopies(databaseNames(group))
