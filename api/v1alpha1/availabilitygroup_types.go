@@ -168,7 +168,7 @@ type AutomaticFailoverSpec struct {
 	// +kubebuilder:default=30
 	// +kubebuilder:validation:Minimum=10
 	FailoverThresholdSeconds int32 `json:"failoverThresholdSeconds,omitempty"`
-	// Disabled: failed health checks do not kill the primary; the status still shows their results. A change
+	// Disabled: failed health checks kill no server; the status still shows their results. A change
 	// restarts nothing. Default Enabled.
 	// +optional
 	HealthCheck HealthCheck `json:"healthCheck,omitempty"`

@@ -4,7 +4,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// Whether failed health checks kill the primary.
+// Whether failed health checks kill SQL Server.
 // +kubebuilder:validation:Enum=Enabled;Disabled
 type HealthCheck string
 

@@ -26,6 +26,10 @@ type SQLServerInstanceSpec struct {
 	AdditionalServices []AdditionalServiceSpec `json:"additionalServices,omitempty"`
 	// What happens when the instance's node is lost. A change restarts nothing.
 	NodeLoss *NodeLossSpec `json:"nodeLoss,omitempty"`
+	// Enabled: SQL Server is killed and started again after it has been frozen, or has reported a severe error of the
+	// server, for three minutes. Disabled: the status only reports that. A change restarts nothing. Default Enabled.
+	// +optional
+	HealthCheck HealthCheck `json:"healthCheck,omitempty"`
 	// When a change that needs a restart is applied. If it is not set, the server restarts at once. A requested restart, a
 	// server that is down and a certificate that expires first do not wait.
 	RestartWindow *RestartWindowSpec `json:"restartWindow,omitempty"`

@@ -214,6 +214,9 @@ func (d DatabaseTimeline) WindowsOfName() []Window {
 	return slices.DeleteFunc(slices.Clone(d.Windows), func(w Window) bool { return w.BesideGroup })
 }
 
+// ReasonSurveyFailed is the reason of a [Problem] that the server's databases cannot be listed.
+const ReasonSurveyFailed = "SurveyFailed"
+
 // The reasons of a [Problem] with which a backup fails at once.
 const (
 	ReasonNoSpace      = "NoSpace"

@@ -130,8 +130,8 @@ func TestAdmin_ASecondaryLeavesTheConnectionToPeople(t *testing.T) {
 		b.sql.with(func(s *fixtureServer) { s.busy = true })
 		b.run(time.Minute)
 		b.sql.with(func(s *fixtureServer) {
-			if s.admins != 0 {
-				t.Error("the administrator connection is taken")
+			if s.admin || s.admins > 3 {
+				t.Errorf("the administrator connection is open: %t, and was opened %d times", s.admin, s.admins)
 			}
 		})
 	})

@@ -120,6 +120,11 @@ func (m *manager) buildStatus() ag.ManagerStatus {
 		diagnostics := view.Diagnostics
 		diagnostics.Ago = now - view.DiagnosticsAt
 		status.Diagnostics = &diagnostics
+
+		// The login check notices the end of a silence long before the next health check does.
+		if view.AnsweredAt() > view.DiagnosticsAt {
+			diagnostics.Silence = ""
+		}
 	}
 
 	return status

@@ -48,7 +48,7 @@ func (m *manager) allLoops(inGroup bool) []loop {
 		{name: "write lease", run: m.guard.WriteLeaseLoop, enabled: inGroup, awaited: awaited, set: simulated},
 		{name: "Lease", run: m.guard.LeaseLoop, enabled: hasLease, awaited: awaited, set: simulated},
 		{name: "commit rule", run: m.commitRule.RuleLoop, enabled: hasLease, awaited: awaited, set: simulated},
-		{name: "health check", run: m.guard.HealthLoop, enabled: inGroup, awaited: awaited, set: simulated},
+		{name: "health check", run: m.guard.HealthLoop, enabled: always, awaited: awaited, set: simulated},
 		{name: "queued tasks", run: m.taskLoop, enabled: always, awaited: awaited, set: simulated},
 		{name: "resuming databases", run: m.commitRule.ResumeLoop, enabled: hasLease, awaited: awaited, set: simulated},
 		{name: "endpoint probes", run: m.prober.Loop, enabled: hasLease, awaited: awaited, set: simulated},

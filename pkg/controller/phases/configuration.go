@@ -26,11 +26,10 @@ func (r *Runner) phaseConfiguration(ctx context.Context, sc *scope.Scope) error 
 	return r.applyAll(ctx, sc, objects)
 }
 
-// phasePause marks a paused group as paused in the instance managers' configuration file. All other settings stay
-// unchanged until the group is resumed and phaseConfiguration writes the whole file.
+// phasePause marks a paused server as paused in the instance managers' configuration file. All other settings stay
+// unchanged until it is resumed and phaseConfiguration writes the whole file.
 func (r *Runner) phasePause(ctx context.Context, sc *scope.Scope) error {
-	// Only the file of a group with cluster type EXTERNAL, or of a server with encryption, gets the mark.
-	if !sc.Paused || (!sc.Server.IsClusterTypeExternal() && !sc.Server.Spec.Encrypts()) {
+	if !sc.Paused {
 		return nil
 	}
 

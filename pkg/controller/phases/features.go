@@ -41,6 +41,7 @@ func FillFeatureStatus(facts requests.Facts, view server.View) {
 	scope.CheckKeytab(view, facts.Now)
 	facts.Scope.CheckOwnLogins(view, facts.Now)
 	facts.Scope.CheckNetwork(view, facts.Now)
+	facts.Scope.CheckHealth(view, facts.Now)
 	facts.Scope.FillSidecars(view, facts.Now)
 	writable.Check(view, facts.Report, facts.Manager, facts.Now)
 	facts.Scope.Drift.Fill(view, facts.Now)

@@ -80,12 +80,11 @@ func TestManagersAreToldThatTheirGroupIsPausedAndNothingElse(t *testing.T) {
 	}
 }
 
-func TestAPausedInstanceIsToldSoThatItEncryptsNothingMore(t *testing.T) {
+func TestAPausedInstanceIsToldSoThatItKillsAndEncryptsNothing(t *testing.T) {
 	t.Parallel()
 	i := &v1alpha1.SQLServerInstance{ObjectMeta: metav1.ObjectMeta{Name: "shop", Namespace: "sales", UID: "u"}}
 	i.Spec.AcceptEula = "Y"
 	i.Spec.Edition = "Developer"
-	i.Spec.Encryption = &v1alpha1.EncryptionSpec{Databases: []string{"*"}}
 	c := fake.NewClientBuilder().Build()
 	s := New(&kube.Client{Client: c, Live: c, Scheme: c.Scheme()}, Settings{})
 	sc := scope.New(desired.For(i), i)

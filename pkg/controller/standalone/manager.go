@@ -23,8 +23,8 @@ const managerTimeout = 3 * time.Second
 // routineRecheck is the longest time until the status shows a refused statement, or a setting that was changed.
 const routineRecheck = 30 * time.Second
 
-// problemRecheck is the pause between two passes while a database is not online, or a statement is refused. No event
-// announces the end of either.
+// problemRecheck is the pause between two passes while a database is not online, a statement is refused, or the health
+// check finds trouble. No event announces their end.
 const problemRecheck = 15 * time.Second
 
 // ManagerFunc asks the instance manager in a pod for its status.
@@ -63,7 +63,7 @@ func (r *Reconciler) observeManager(
 		sc.Requeue(scope.InputRecheck)
 	}
 
-	if len(manager.NotOnline) > 0 || len(manager.Refused) > 0 {
+	if len(manager.NotOnline) > 0 || len(manager.Refused) > 0 || manager.Diagnostics.Trouble() != "" {
 		sc.Requeue(problemRecheck)
 	}
 

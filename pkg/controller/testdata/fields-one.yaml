@@ -106,6 +106,7 @@ backup:
   encryption: true
   restoreTest: {schedule: "0 1 * * 6", maxSize: 1Gi, storageClassName: one, serviceAccountName: one, physicalOnly: true, timeoutSeconds: 1000}
 encryption: {databases: [one], certificateSecretRef: {name: encryption-one}}
+healthCheck: Enabled
 nodeLoss: {action: Wait, afterSeconds: 30}
 restartWindow: {schedule: "0 1 * * 6", durationSeconds: 600}
 activeDirectory: {realm: ONE.TEST, shortName: ONE, account: one, keytabSecretRef: {name: keytab-one, key: one}, domainControllers: [one.test]}

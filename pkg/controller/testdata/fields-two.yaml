@@ -104,6 +104,7 @@ backup:
   encryption: false
   restoreTest: {schedule: "0 2 * * 6", maxSize: 2Gi, storageClassName: two, serviceAccountName: two, physicalOnly: false, timeoutSeconds: 2000}
 encryption: {databases: [two], certificateSecretRef: {name: encryption-two}}
+healthCheck: Disabled
 nodeLoss: {action: Move, afterSeconds: 90}
 restartWindow: {schedule: "0 2 * * 6", durationSeconds: 1200}
 activeDirectory: {realm: TWO.TEST, shortName: TWO, account: two, keytabSecretRef: {name: keytab-two, key: two}, domainControllers: [two.test]}

@@ -24,7 +24,7 @@ const (
 	// joinTimeout is how long a new database outside the group waits for its first backup, because it
 	// may be about to join.
 	joinTimeout  = time.Minute
-	reasonSurvey = "SurveyFailed"
+	reasonSurvey = backup.ReasonSurveyFailed
 )
 
 // surveyor reads the state of the server's databases at intervals, and fills the inventory with it.

@@ -76,11 +76,10 @@ type Config struct {
 	// IgnoredDatabases lists the databases that stay on one server, outside the group. It is read again
 	// when the file changes.
 	IgnoredDatabases []string `json:"ignoredDatabases,omitempty"`
-	// Paused is true while the group is paused. Failed health checks then do not kill the primary, because the operator
-	// promotes no replica. Encryption takes no further step, also on an instance. It is read again when
-	// the file changes.
+	// Paused is true while the group or instance is paused. Failed health checks then kill no server, and encryption
+	// takes no further step. It is read again when the file changes.
 	Paused bool `json:"paused,omitempty"`
-	// HealthCheckOff is true if failed health checks must not kill the primary. It is read again when the file changes,
+	// HealthCheckOff is true if failed health checks must not kill the server. It is read again when the file changes,
 	// and is not a field of Health, because a change of Health restarts the pods.
 	HealthCheckOff bool `json:"healthCheckOff,omitempty"`
 	// Backup is the policy for backups. Nil means the mode External. It is read again when the file changes.

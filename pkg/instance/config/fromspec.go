@@ -80,6 +80,7 @@ func ForInstance(instance *v1alpha1.SQLServerInstance, memoryLimitMB int64) Conf
 	cfg.UID = string(instance.UID)
 	cfg.Commit.ExplicitRequiredSecondaries = -1 // The number of required secondaries is not set.
 	cfg.RestoreTest = instance.IsRestoreTest()
+	cfg.HealthCheckOff = instance.Spec.HealthCheck == v1alpha1.HealthCheckDisabled
 	cfg.MovesOnNodeLoss = instance.Spec.NodeLoss.Moves()
 	cfg.Encryption = EncryptionOf(server.Of(instance))
 	cfg.applyDefaults()

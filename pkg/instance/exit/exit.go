@@ -19,7 +19,7 @@ const (
 	// LeaseKill means that sqlservr was killed because its write lease must have expired, or the clock has jumped (R6,
 	// R7).
 	LeaseKill = 73
-	// HealthKill means that sqlservr was killed because it was an unhealthy primary that could not recover (R7).
+	// HealthKill means that sqlservr was killed because it kept failing its health checks.
 	HealthKill = 74
 	// StopKill means that sqlservr was killed because it did not stop in time.
 	StopKill = 75

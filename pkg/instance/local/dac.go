@@ -177,6 +177,29 @@ func (d *dacFallback) recordRenewal(err error) (abandon bool) {
 	return d.renewalFailures >= maxRenewalFailures
 }
 
+// ProbeDAC logs in on the dedicated administrator connection and out again, and publishes a response. A refusal is one
+// too, as when a person is using that connection.
+func (srv *Server) ProbeDAC(ctx context.Context) {
+	if srv.DialDAC == nil {
+		return
+	}
+
+	ctx, cancel := context.WithTimeout(ctx, LoginTimeout)
+	defer cancel()
+
+	conn, err := srv.DialDAC(ctx, ManagerLogin, srv.Login.Get().Password)
+	srv.LogOnce("administrator connection", err)
+
+	if err == nil {
+		_ = conn.Close()
+	} else if kind := mssql.AsError(err).Kind; kind != ag.ErrMsg && kind != ag.ErrLogin {
+		return
+	}
+
+	now := srv.Clock.Now().Mono
+	srv.View.Update(func(v *View) { v.DACRespondedAt = now })
+}
+
 // ReleaseDAC closes the session if it uses the administrator connection, so that people can use that connection
 // between two rounds.
 func (s *Session) ReleaseDAC() {

@@ -3,6 +3,7 @@
 package local
 
 import (
+	"slices"
 	"sync"
 	"time"
 
@@ -171,6 +172,15 @@ func (f Facts) Serving() bool {
 	}
 
 	return f.Phase == PhaseStarting || f.Phase == PhaseRunning || f.Phase == PhaseHandover
+}
+
+// AnsweredAt returns when the server last answered the login check, even if with a refusal.
+func (f Facts) AnsweredAt() time.Duration { return max(f.CheckedAt(), f.ShutOutAt) }
+
+// IsRecovering reports whether a database was RECOVERING at the last reading.
+func (f Facts) IsRecovering() bool {
+	return f.Local.IsRecovering ||
+		slices.ContainsFunc(f.NotOnline, func(db ag.NotOnline) bool { return db.State == ag.DatabaseRecovering })
 }
 
 // IsOperatorLoginDisabled reports whether the server runs, and refuses the operator's login because it is disabled.

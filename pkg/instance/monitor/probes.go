@@ -53,7 +53,7 @@ func Ready(facts local.Facts, now time.Duration) error {
 	case !facts.HasAcceptedLogin:
 		return errors.New(cmp.Or(facts.LoginProblem, "no login has succeeded yet"))
 	// A server that responds but refuses the login of the check (ShutOutAt) stays ready.
-	case now-max(facts.CheckedAt(), facts.ShutOutAt) > local.MaxReadyAge:
+	case now-facts.AnsweredAt() > local.MaxReadyAge:
 		return fmt.Errorf("no login has succeeded for %s: %s", humanize.Age(now-facts.AcceptedAt), facts.LoginProblem)
 	}
 

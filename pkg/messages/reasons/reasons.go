@@ -98,6 +98,7 @@ func All() []Entry {
 		changedLoginEntries(),
 		databaseEntries(),
 		writableEntries(),
+		healthCheckEntries(),
 		backupEntries(),
 		restoreEntries(),
 		importEntries(),

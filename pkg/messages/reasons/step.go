@@ -143,7 +143,12 @@ func (s Step) At(places Places) advice.Step {
 
 	arguments := slices.Clone(s.command.arguments)
 	if s.command.isNamespaced && places.Namespace != "" {
-		arguments = append(arguments, "-n", places.Namespace)
+		end := slices.Index(arguments, "--") // What follows it is for another program.
+		if end < 0 {
+			end = len(arguments)
+		}
+
+		arguments = slices.Insert(arguments, end, "-n", places.Namespace)
 	}
 
 	replacer := places.replacer()

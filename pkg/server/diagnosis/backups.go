@@ -37,6 +37,7 @@ func OfBackupProblem(view server.View, reason string, problem backup.Problem) Fi
 	finding.Title = backupTitles[problem.Reason]
 	finding.backupsOf = problem.Database
 	finding.mayNeedLoss = problem.Reason == backup.ReasonDamagedPages
+	finding.explainedBy = CausesOfBackupProblem(problem.Reason)
 
 	// Some problems have a row of their own, although their finding has the more general reason of the condition.
 	if row := reasons.Of(problem.Reason); row.Impact == BackupsAtRisk && row.Name != finding.Reason {
@@ -55,6 +56,15 @@ func OfBackupProblem(view server.View, reason string, problem backup.Problem) Fi
 	}
 
 	return withStepsOfRow(finding, placesOf(view))
+}
+
+// CausesOfBackupProblem returns the reasons of the findings that a problem of the backups only repeats.
+func CausesOfBackupProblem(problemReason string) []string {
+	if problemReason != backup.ReasonSurveyFailed {
+		return nil
+	}
+
+	return []string{reasons.ServerFrozen, reasons.NoWorkerThreads}
 }
 
 // reasonsOfSilentStore are the reasons that pkg/backup/store gives a store that does not answer.
@@ -117,6 +127,7 @@ func OfBackups(view server.View) []Finding {
 			finding.Topic = TopicBackups
 			finding.backupsOf = problem.Database
 			finding.mayNeedLoss = problem.Reason == backup.ReasonDamagedPages
+			finding.explainedBy = CausesOfBackupProblem(problem.Reason)
 
 			if condition != nil && condition.Status == metav1.ConditionFalse {
 				finding.Since = condition.LastTransitionTime.Time

@@ -21,7 +21,8 @@ import (
 const maxFindingsOfCheck = 5
 
 // ReportCheck replaces the findings with this reason, whose row must name a check. A call without findings clears them,
-// and they stay while there is no call. The findings need neither a reason nor an impact. [Store] must follow.
+// and they stay while there is no call. A finding needs no reason, and by default has the impact of the row.
+// [Store] must follow.
 func ReportCheck(view server.View, reason string, now time.Time, findings ...Finding) {
 	row := reasons.Of(reason)
 	stored := view.StatusFields().Diagnosis
@@ -34,7 +35,7 @@ func ReportCheck(view server.View, reason string, now time.Time, findings ...Fin
 	findings = Merge(findings)
 	for _, finding := range findings[:min(len(findings), maxFindingsOfCheck)] {
 		entry := toStored(finding, []string{Source{kind: kindCheck, key: row.Check}.name()}, "")
-		entry.Reason, entry.Impact = reason, row.Impact.String()
+		entry.Reason, entry.Impact = reason, cmp.Or(finding.Impact, row.Impact).String()
 		next.Findings = append(next.Findings, entry)
 	}
 

@@ -299,6 +299,55 @@ type Diagnostics struct {
 	QueryProcessing int           `json:"queryProcessing"`
 	Failures        int           `json:"failures"` // in a row
 	Error           string        `json:"error,omitempty"`
+	// Silence is set if the server answers neither the check nor a login; absent in releases before 0.9.0.
+	Silence Silence `json:"silence,omitempty"`
+}
+
+// Silence says why a server does not answer on its port.
+type Silence string
+
+const (
+	// SilenceFrozen means that the dedicated administrator connection does not answer either.
+	SilenceFrozen Silence = "Frozen"
+	// SilenceNoWorkers means that the dedicated administrator connection answers, which has a worker thread of its own.
+	SilenceNoWorkers Silence = "NoWorkers"
+)
+
+// ComponentError is the state "error" of a component in [Diagnostics].
+const ComponentError = 3
+
+// Trouble says in a sentence why the server is silent, or which components report an error. It returns "" if there is
+// nothing of the kind, or d is nil.
+func (d *Diagnostics) Trouble() string {
+	switch {
+	case d == nil:
+		return ""
+	case d.Silence == SilenceFrozen:
+		return "SQL Server is frozen: it answers nothing, not even on its administrator connection"
+	case d.Silence == SilenceNoWorkers:
+		return "SQL Server has no free worker thread: it answers only on its administrator connection"
+	}
+
+	var failing []string
+
+	for _, component := range []struct {
+		state int
+		name  string
+	}{
+		{d.System, "system (severe errors of the server)"},
+		{d.Resource, "resource (a lack of memory)"},
+		{d.QueryProcessing, "query_processing (queries cannot run)"},
+	} {
+		if component.state >= ComponentError {
+			failing = append(failing, component.name)
+		}
+	}
+
+	if len(failing) == 0 {
+		return ""
+	}
+
+	return "SQL Server's health check reports an error of " + strings.Join(failing, " and ")
 }
 
 // Local is what a replica's own SQL Server reports about itself.

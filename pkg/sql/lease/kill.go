@@ -17,9 +17,6 @@ const (
 	ThresholdQueryProcessing Threshold = "query_processing"
 )
 
-// diagnosticsStateError is the state "error" of a component in sp_server_diagnostics.
-const diagnosticsStateError = 3
-
 // IsFailedHealthCheck reports whether one health check (sp_server_diagnostics) has failed. It has if there was no
 // response in time, or if a watched component is in the state "error". The threshold says which components are watched:
 // system alone, system and resource, or those two and query processing.
@@ -27,13 +24,26 @@ func IsFailedHealthCheck(result ag.Diagnostics, threshold Threshold) bool {
 	switch {
 	case result.Error != "":
 		return true
-	case result.System >= diagnosticsStateError:
+	case result.System >= ag.ComponentError:
 		return true
-	case threshold != ThresholdSystem && result.Resource >= diagnosticsStateError:
+	case threshold != ThresholdSystem && result.Resource >= ag.ComponentError:
 		return true
 	}
 
-	return threshold == ThresholdQueryProcessing && result.QueryProcessing >= diagnosticsStateError
+	return threshold == ThresholdQueryProcessing && result.QueryProcessing >= ag.ComponentError
+}
+
+// RestartAfter is how long a server must be sick before it is killed although no failover follows. The kill costs a
+// crash recovery and all open transactions, so a server that only stalls gets time to come back.
+const RestartAfter = 3 * time.Minute
+
+// NeedsRestart reports whether a health check shows a sickness for which a server is killed after [RestartAfter]: it is
+// frozen, or it takes writes and a watched component reports an error. A secondary with such an error is spared,
+// because it still hardens the log that commits wait for.
+func NeedsRestart(result ag.Diagnostics, threshold Threshold, takesWrites bool) bool {
+	reportsError := result.Error == "" && IsFailedHealthCheck(result, threshold)
+
+	return result.Silence == ag.SilenceFrozen || (takesWrites && reportsError)
 }
 
 // KillInput is what [State.ShouldKill] needs to know about the server.

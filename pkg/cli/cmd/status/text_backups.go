@@ -132,8 +132,10 @@ func (t *textPrinter) printBackupNotes(state status.Backups, found diagnosis.Dia
 
 	notes := slices.DeleteFunc(slices.Clone(state.Problems), func(note status.BackupProblem) bool {
 		isOfSameDatabase := func(f diagnosis.Finding) bool { return f.Database == note.Database }
+		repeatsCause := slices.ContainsFunc(diagnosis.CausesOfBackupProblem(note.Reason), found.Has)
 
-		return state.IsFailure(note) || (note.Reason == rules.ReasonNotOnline && hasFinding(found, isOfSameDatabase))
+		return state.IsFailure(note) || repeatsCause ||
+			(note.Reason == rules.ReasonNotOnline && hasFinding(found, isOfSameDatabase))
 	})
 
 	shown := notes

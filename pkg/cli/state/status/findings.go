@@ -134,6 +134,11 @@ func (d *InstanceDocument) podFindings(in InstanceInput) []diagnosis.Finding {
 			advice.Do("If it does not recover, restart it", in.Self.Command("restart", d.Name)).
 				Interrupting("open transactions are rolled back"),
 		}
+
+		// The steps of a known cause replace these.
+		for i := range findings[0].Steps {
+			findings[0].Steps[i].IsUsual = true
+		}
 	}
 
 	return findings

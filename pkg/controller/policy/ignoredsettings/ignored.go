@@ -173,11 +173,6 @@ func checkClusterTypeNone(group *v1alpha1.SQLServerAvailabilityGroup) []string {
 			name: "automaticFailover.primaryStabilityWindowSeconds",
 			set:  differsFromDefault(failover.PrimaryStabilityWindowSeconds, 300),
 		},
-		{
-			name: "automaticFailover.healthCheck",
-			set:  differsFromDefault(failover.HealthCheck, v1alpha1.HealthCheckEnabled),
-		},
-		{name: "automaticFailover.healthThreshold", set: differsFromDefault(failover.HealthThreshold, "system")},
 		{name: "automaticFailover.healthCheckFailures", set: differsFromDefault(failover.HealthCheckFailures, 2)},
 		{name: "automaticFailover.allowDataLoss", set: failover.AllowDataLoss},
 		{

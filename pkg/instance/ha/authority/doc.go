@@ -1,7 +1,7 @@
 // Package authority decides whether this server may accept writes (docs/internals/failover.md). It renews the Lease
 // and SQL Server's write lease, asks the other instance managers for confirmation while the API server is unreachable,
 // and checks the server's health. It takes the group offline, or has sqlservr killed, when the right to write can no
-// longer be proven.
+// longer be proven. The health check also runs on a standalone instance.
 //
 // Begin reading at the three loops: [Guard.LeaseLoop], [Guard.WriteLeaseLoop] and [Guard.HealthLoop].
 //

@@ -3,10 +3,12 @@
 package authority
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"strings"
+	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/local"
@@ -14,22 +16,23 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/lease"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// HealthLoop runs sp_server_diagnostics on its own session and counts consecutive failures. It has a primary killed
-// after too many (R7), because a hung process would otherwise keep the role forever.
+// HealthLoop runs sp_server_diagnostics on its own session, and has a server killed that keeps failing it. A primary
+// that a failover can replace is killed after a number of checks (R7), and any other server after [lease.RestartAfter].
 func (g *Guard) HealthLoop(ctx context.Context) {
 	session := g.NewSession()
 	defer session.Close()
 
 	knownStarts := int64(0)
-	failures := 0
+	var series failedChecks
 	for local.Sleep(ctx, g.Config.Health.Interval.Duration) {
 		facts := g.View.Snapshot()
 		running := facts.Phase == local.PhaseRunning || facts.Phase == local.PhaseHandover
 		// A server that is starting or stopping is not checked.
 		if !facts.HasAcceptedLogin || !running {
-			failures = 0
+			series = failedChecks{}
 			session.Close()
 
 			continue
@@ -38,13 +41,15 @@ func (g *Guard) HealthLoop(ctx context.Context) {
 		// The failures of an earlier sqlservr process do not count against a new one.
 		if starts := g.Starts.Load(); starts != knownStarts {
 			knownStarts = starts
-			failures = 0
+			series = failedChecks{}
 			session.Close()
 		}
 
 		askedAt := g.Clock.Now().Mono
 
 		diagnostics, err := g.runHealthCheck(ctx, session)
+		diagnostics.Silence = g.explainSilence(ctx, err, askedAt)
+
 		if ctx.Err() != nil {
 			return
 		}
@@ -55,21 +60,75 @@ func (g *Guard) HealthLoop(ctx context.Context) {
 		switch {
 		// A kill would not make the server accept the check, so the error is only reported.
 		case unusable != nil:
-			failures = 0
+			series.count = 0
 		// The server is healthy.
 		case !lease.IsFailedHealthCheck(diagnostics, lease.Threshold(g.Config.Health.Threshold)):
-			failures = 0
+			series.count = 0
 		case local.IsShutOut(err):
 			// The server responds and only refuses this login, so the check counts as neither good nor bad.
 		case err != nil && g.View.Snapshot().DACRespondedAt > askedAt:
 			// The check failed, but the server has since responded over the administrator connection. It only lacks a
 			// free worker thread, so this too counts as neither good nor bad.
 		default:
-			failures++
+			series.count++
 		}
 
-		g.recordHealthCheck(diagnostics, failures)
+		diagnostics.Failures = series.count
+		g.recordHealthCheck(diagnostics)
+
+		if g.needsRestart(diagnostics) {
+			series.sickSince = cmp.Or(series.sickSince, askedAt)
+		} else {
+			series.sickSince = 0
+		}
+
+		g.killIfUnhealthy(diagnostics, series)
 	}
+}
+
+// failedChecks describes the health checks that have failed in a row.
+type failedChecks struct {
+	count int
+	// sickSince is when the first of the latest checks began that all call for a restart, or 0.
+	sickSince time.Duration
+}
+
+// explainSilence tells a frozen server from one without a free worker thread, after a health check that began at
+// askedAt has ended with checkErr. It returns "" if the server has answered that check or a login since.
+func (g *Guard) explainSilence(ctx context.Context, checkErr error, askedAt time.Duration) ag.Silence {
+	facts := g.View.Snapshot()
+
+	timedOut := checkErr != nil && mssql.AsError(checkErr).Kind == ag.ErrTimeout
+	if !timedOut || facts.AnsweredAt() > askedAt {
+		return ""
+	}
+
+	// There is only one administrator connection, and such a primary needs it to renew its write lease.
+	if !g.isReplaceablePrimary(facts) {
+		g.ProbeDAC(ctx)
+	}
+
+	if g.View.Snapshot().DACRespondedAt > askedAt {
+		return ag.SilenceNoWorkers
+	}
+
+	return ag.SilenceFrozen
+}
+
+// isReplaceablePrimary reports whether the server may be the primary of a group with clusterType EXTERNAL, which alone
+// has leases and automatic failovers.
+func (g *Guard) isReplaceablePrimary(facts local.Facts) bool {
+	return g.Config.IsClusterTypeExternal && local.MaybePrimary(g.serverForKillRules(facts))
+}
+
+// needsRestart reports whether a health check counts toward [lease.RestartAfter]. None does while a database recovers,
+// because a kill would only start that work again.
+func (g *Guard) needsRestart(diagnostics ag.Diagnostics) bool {
+	facts := g.View.Snapshot()
+	takesWrites := g.Config.Group == "" || facts.LastRole == ag.RolePrimary
+
+	return !facts.IsRecovering() &&
+		lease.NeedsRestart(diagnostics, lease.Threshold(g.Config.Health.Threshold), takesWrites)
 }
 
 var (
@@ -193,45 +252,52 @@ func columnInt(v any) int {
 	return 0
 }
 
-// recordHealthCheck publishes the result of a health check. It has a primary killed that has failed too many checks in
-// a row (R7).
-func (g *Guard) recordHealthCheck(diagnostics ag.Diagnostics, failures int) {
-	diagnostics.Failures = failures
-	currentConfig := g.CurrentConfig()
+// recordHealthCheck publishes the result of a health check.
+func (g *Guard) recordHealthCheck(diagnostics ag.Diagnostics) {
+	isOff := g.CurrentConfig().HealthCheckOff
 	now := g.Clock.Now().Mono
 	g.View.Update(func(v *local.View) {
 		v.Diagnostics = diagnostics
 		v.DiagnosticsAt = now
 		v.DiagnosticsKnown = true
-		v.HealthCheckOff = currentConfig.HealthCheckOff
+		v.HealthCheckOff = isOff
 	})
 
-	if failures > 0 {
-		g.Log.Warn("Health check failed", "failures", failures, "system", diagnostics.System,
+	if diagnostics.Failures > 0 {
+		g.Log.Warn("Health check failed", "failures", diagnostics.Failures, "system", diagnostics.System,
 			"resource", diagnostics.Resource, "queryProcessing", diagnostics.QueryProcessing, "err", diagnostics.Error)
 	}
+}
 
-	server := g.serverForKillRules(g.View.Snapshot())
-	// Only a possible primary is killed, and only in a group with clusterType EXTERNAL, which alone has leases.
-	if !g.Config.IsClusterTypeExternal || !local.MaybePrimary(server) {
+// killIfUnhealthy has a server killed that has failed its health checks for too long.
+func (g *Guard) killIfUnhealthy(diagnostics ag.Diagnostics, series failedChecks) {
+	now := g.Clock.Now().Mono
+	facts := g.View.Snapshot()
+
+	// A pause promises that nothing is restarted, and the operator would promote no server afterwards.
+	currentConfig := g.CurrentConfig()
+	mayKill := !currentConfig.HealthCheckOff && !currentConfig.Paused
+
+	if !g.isReplaceablePrimary(facts) {
+		if mayKill && series.sickSince > 0 && now-series.sickSince >= lease.RestartAfter {
+			g.kill(exit.Errorf(exit.HealthKill, "sqlservr was killed: for %s, %s",
+				humanize.Age(now-series.sickSince), diagnostics.Trouble()))
+		}
+
 		return
 	}
 
-	// A limit of 0 means that failed checks never kill. That also applies to a paused group, in which the operator
-	// would not promote a server afterwards.
-	maxFailures := int(g.Config.Health.Failures)
-	if currentConfig.HealthCheckOff || currentConfig.Paused {
-		maxFailures = 0
+	input := lease.KillInput{
+		Now:            now,
+		Server:         g.serverForKillRules(facts),
+		Diagnostics:    &diagnostics,
+		BadDiagnostics: series.count,
+	}
+	if mayKill {
+		input.MaxBadDiagnostics = int(g.Config.Health.Failures)
 	}
 
-	mustKill := g.State().ShouldKill(lease.KillInput{
-		Now:               now,
-		Server:            server,
-		Diagnostics:       &diagnostics,
-		BadDiagnostics:    failures,
-		MaxBadDiagnostics: maxFailures,
-	})
-	if mustKill.OK {
+	if mustKill := g.State().ShouldKill(input); mustKill.OK {
 		g.kill(exit.Errorf(exit.HealthKill, "sqlservr was killed: %s", mustKill.Why))
 	}
 }

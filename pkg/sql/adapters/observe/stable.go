@@ -148,8 +148,8 @@ func stableManager(status ag.ManagerStatus) ag.ManagerStatus {
 	status.Backlog = nil
 	status.Lag = ag.HeardLag{}
 
-	if diagnostics := status.Diagnostics; diagnostics != nil && diagnostics.Failures > 0 {
-		status.Diagnostics = &ag.Diagnostics{Failures: diagnostics.Failures}
+	if check := status.Diagnostics; check != nil && (check.Failures > 0 || check.Trouble() != "") {
+		status.Diagnostics = &ag.Diagnostics{Failures: check.Failures, Error: check.Trouble()}
 	} else {
 		status.Diagnostics = nil
 	}

@@ -112,6 +112,12 @@ func TestStableDropsOnlyWhatChangesWhileNothingHappens(t *testing.T) {
 			},
 			differs: true,
 		},
+		"an error that fails no health check": {
+			change: func(_ *ag.Local, m *ag.ManagerStatus, _ *ag.Remote) {
+				m.Diagnostics = &ag.Diagnostics{Resource: ag.ComponentError}
+			},
+			differs: true,
+		},
 		"backups fail": {
 			change:  func(_ *ag.Local, m *ag.ManagerStatus, _ *ag.Remote) { m.Archive.Problems = []backup.Problem{{}} },
 			differs: true,
