@@ -99,7 +99,7 @@ func explainLostRights(
 	first := found.Denials[0]
 
 	return reasons.RightsDenied, advice.Say(
-		fmt.Sprintf("in database %s, %s. That overrides the declared roles of login %s (Msg 229)",
+		fmt.Sprintf("in database %s, %s. That overrides the declared roles of login %s",
 			first.Database, describeDenial(first), login.LoginName()),
 		advice.Do("End the denial", advice.For(login.Namespace, server.Key.Name).
 			QueryIn(first.Database, tsql.EndDenialManually(first))),
@@ -112,10 +112,12 @@ func describeDenial(denial ag.Denial) string {
 	case len(denial.Permissions) == 0:
 		return denial.Grantee + " is in role " + denial.Role
 	case denial.Permissions[0].Schema == "":
-		return "INSERT is denied to " + denial.Grantee
+		return denial.Permissions[0].Name + " is denied to " + denial.Grantee
 	}
 
-	return "INSERT on schema " + denial.Permissions[0].Schema + " is denied to " + denial.Grantee
+	first := denial.Permissions[0]
+
+	return first.Name + " on schema " + first.Schema + " is denied to " + denial.Grantee
 }
 
 // explainMissingRoles names the first of the declared roles that a person has taken from the login. It advises no

@@ -87,12 +87,13 @@ func changedLoginEntries() []Entry {
 			Code:  "MSSQL3124",
 			Name:  RightsDenied,
 			Title: "Login is denied its declared rights",
-			Summary: "The user of a SQLServerLogin was put into db_denydatawriter or db_denydatareader, or is denied " +
-				"INSERT in the whole database or in its default schema. A denial overrides the roles in " +
+			Summary: "The user of a SQLServerLogin or one of its roles was put into db_denydatawriter or " +
+				"db_denydatareader, or is denied SELECT, INSERT or CONTROL in the whole database or in its default " +
+				"schema, or CONNECT through a role. A denial overrides the roles in " +
 				"spec.databases, so the application's statements fail with Msg 229. The operator does not undo that, " +
 				"because a person may have done it on purpose.",
 			Steps: []Step{
-				do("End the denial, with ALTER ROLE and DROP MEMBER, or with REVOKE INSERT", plugin("sql", atServer)),
+				do("End the denial, with ALTER ROLE and DROP MEMBER, or with REVOKE", plugin("sql", atServer)),
 				do("If it is meant to last, put the roles that the login is to have into spec.databases",
 					kubectl("edit", "sqllogin", atObject)),
 			},

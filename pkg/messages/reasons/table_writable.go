@@ -12,6 +12,7 @@ const (
 	DatabaseFileFull   = "DatabaseFileFull"
 	SecondarySlow      = "SecondarySlow"
 	SessionBlocks      = "SessionBlocks"
+	WritesNotChecked   = "WritesNotChecked"
 )
 
 // writableEntries explains what keeps applications from writing to a server that runs, or slows them down.
@@ -156,6 +157,20 @@ func writableEntries() []Entry {
 				EndedBy:    v1alpha1.WaitsForUser,
 				Check:      "blocking",
 				ToDatabase: WritesMayFail,
+			},
+		},
+		{
+			Code:  "MSSQL3783",
+			Name:  WritesNotChecked,
+			Title: "Blocking or full files unknown",
+			Summary: "The query for blocking sessions, or for files at their size limit, has failed. Either may keep " +
+				"applications from writing without a report. The instance manager tries again every ten seconds.",
+			Steps: []Step{do("Remove the cause that the log names. To read it", plugin("logs", atServer))},
+			Meaning: Meaning{
+				Standing:    Warning,
+				EndedBy:     v1alpha1.WaitsForRepair,
+				Check:       "obstacles to writes",
+				ExplainedBy: []string{ServerFrozen, NoWorkerThreads},
 			},
 		},
 	}

@@ -42,6 +42,8 @@ func (d LimitedDatabase) IsOnlyReadable() bool { return d.State == DatabaseOnlin
 type FileLimits struct {
 	// Full has one file for each transaction log or filegroup without room, at most 50.
 	Full []FullFile `json:"full,omitempty"`
+	// IsOutdated is true if the last search has failed for some database, whose earlier result Full then has.
+	IsOutdated bool `json:"outdated,omitempty"`
 }
 
 // FullFile is a file that is full, and that its own options keep from growing.
@@ -59,7 +61,7 @@ type FullFile struct {
 // Blocking is the result of a search for sessions that have kept others waiting for a minute.
 type Blocking struct {
 	Blockers []Blocker `json:"blockers,omitempty"`
-	// IsOutdated is true if the last search has failed. Other sessions may have these numbers by now.
+	// IsOutdated is true if the last search has failed. Blockers is then the earlier result.
 	IsOutdated bool `json:"outdated,omitempty"`
 }
 
@@ -68,6 +70,9 @@ type Blocker struct {
 	Session int64  `json:"session"`
 	Login   string `json:"login"`
 	Host    string `json:"host,omitempty"`
+	// LoginTime tells the session from a later one with its number. It is the server's local time as text; absent in
+	// releases before 0.9.0.
+	LoginTime string `json:"loginTime,omitempty"`
 	// Database is that of the request that has waited longest.
 	Database string `json:"database"`
 }

@@ -144,7 +144,7 @@ type ShutOutUser struct {
 type Denial struct {
 	Database string `json:"database"`
 	// Grantee is the user, or one of its roles. It is a member of the fixed role Role, or is denied Permissions, of
-	// which the first is INSERT.
+	// which the first overrides the declared roles.
 	Grantee     string           `json:"grantee"`
 	Role        string           `json:"role,omitempty"`
 	Permissions []UserPermission `json:"permissions,omitempty"`

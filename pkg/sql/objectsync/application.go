@@ -118,7 +118,7 @@ type FoundUser struct {
 	HasOwnPermissions bool
 	// LacksConnect is true if User may not enter the database.
 	LacksConnect bool
-	// MayBeDenied is true if INSERT on the database or on a schema is denied to any user or role.
+	// MayBeDenied is true if a permission on the database or on a schema is denied to any user or role.
 	MayBeDenied   bool
 	DefaultSchema string
 	// Members are all roles of the database with their direct members.

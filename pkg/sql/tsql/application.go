@@ -80,7 +80,7 @@ const (
 	UserOrphan = "is_orphan"
 	// UserPermitted is 1 if the user has a permission of its own beyond CONNECT, or is denied one.
 	UserPermitted = "is_permitted"
-	// UserAnyDenial is 1 if INSERT on the database or on a schema is denied to any user or role.
+	// UserAnyDenial is 1 if a permission on the database or on a schema is denied to any user or role.
 	UserAnyDenial     = "any_denial"
 	UserDefaultSchema = "default_schema_name"
 	// UserLacksConnect is 1 if CONNECT is denied to the user. It is also 1 if neither the user nor any role
@@ -108,7 +108,7 @@ func DatabaseUser(database, login string, sid []byte) string {
 			`database_permissions AS g WHERE g.grantee_principal_id = p.principal_id AND (g.permission_name <> N'CONNECT' OR g.state <> 'G'))
     THEN 1 ELSE 0 END AS is_permitted,
   CASE WHEN EXISTS (SELECT 1 FROM `+catalog+`database_permissions AS g
-      WHERE g.class IN (0, 3) AND g.permission_name = N'INSERT' AND g.state = 'D')
+      WHERE g.class IN (0, 3) AND g.state = 'D')
     THEN 1 ELSE 0 END AS any_denial,
   p.default_schema_name,
   CASE WHEN EXISTS (SELECT 1 FROM `+catalog+`database_permissions AS g

@@ -55,7 +55,7 @@ func RevokeFromUser(permission ag.UserPermission, user string) UserStep {
 // quoted. One that cannot be declared becomes a string, so that SQL Server refuses the batch.
 func permissionClause(permission ag.UserPermission) string {
 	name := permission.Name
-	if !slices.Contains(ag.DeclarablePermissions, name) {
+	if !slices.Contains(ag.DeclarablePermissions, name) && name != "CONTROL" && name != "CONNECT" {
 		name = Literal(name)
 	}
 

@@ -1,12 +1,17 @@
 package tsql
 
+import "fmt"
+
+// loginTimeText is when a session in sys.dm_exec_sessions logged in. As text it compares without rounding.
+const loginTimeText = "CONVERT(varchar(23), login_time, 126)"
+
 // LockWaits lists the tasks that wait for a lock of another session in a user database, with who that session is. A
 // parallel query has several tasks.
 func LockWaits() string {
 	return namedBatch(
 		"LockWaits",
 		`SELECT w.session_id, w.blocking_session_id, w.wait_duration_ms, DB_NAME(r.database_id) AS name,
-  s.login_name, s.host_name
+  s.login_name, s.host_name, `+loginTimeText+` AS login_time_text
 FROM sys.dm_os_waiting_tasks AS w
 JOIN sys.dm_exec_requests AS r ON r.session_id = w.session_id
 JOIN sys.dm_exec_sessions AS s ON s.session_id = w.blocking_session_id
@@ -15,5 +20,9 @@ ORDER BY w.wait_duration_ms DESC`,
 	)
 }
 
-// EndSessionManually is for a person to run.
-func EndSessionManually(id int64) string { return WithoutName(EndSession(id)) }
+// EndSessionManually is for a person to run, perhaps much later. SQL Server gives the number of an ended session to a
+// new one, so the statement ends only the session that logged in at loginTime, as [LockWaits] has reported it.
+func EndSessionManually(id int64, loginTime string) string {
+	return fmt.Sprintf("IF EXISTS (SELECT 1 FROM sys.dm_exec_sessions WHERE session_id = %d AND %s = %s) KILL %d "+
+		"ELSE PRINT N'The session has already ended.'", id, loginTimeText, Literal(loginTime), id)
+}

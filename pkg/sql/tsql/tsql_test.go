@@ -274,7 +274,7 @@ func TestStatementsAreTheGoldenOnes(t *testing.T) {
 		})},
 		{name: "sees all logins", text: tsql.SeesAllLogins()},
 		{name: "lock waits", text: tsql.LockWaits()},
-		{name: "end session manually", text: tsql.EndSessionManually(54)},
+		{name: "end session manually", text: tsql.EndSessionManually(54, "2026-12-17T14:02:31.007")},
 		{name: "databases with the files of", text: tsql.DatabasesWithFilesOf("shop")},
 		{name: "rename database manually", text: tsql.RenameDatabaseManually("shop_old", "shop")},
 		{name: "drop login manually", text: tsql.DropLoginManually("web")},

@@ -52,6 +52,27 @@ func Check(view server.View, report *agops.Report, manager ag.ManagerStatus, now
 	if blocking != nil {
 		diagnosis.ReportCheck(view, reasons.SessionBlocks, now, blockers(view, *blocking)...)
 	}
+
+	if limits != nil && blocking != nil {
+		diagnosis.ReportCheck(view, reasons.WritesNotChecked, now, failedSearches(*limits, *blocking)...)
+	}
+}
+
+// failedSearches says what is unknown, so that the lack of a finding is not taken for an all-clear.
+func failedSearches(limits ag.FileLimits, blocking ag.Blocking) (findings []diagnosis.Finding) {
+	unknown := func(what string) diagnosis.Finding {
+		return diagnosis.Finding{Explanation: advice.Say("it is unknown whether " + what + ", because the query fails")}
+	}
+
+	if limits.IsOutdated {
+		findings = append(findings, unknown("a database file has reached its size limit"))
+	}
+
+	if blocking.IsOutdated {
+		findings = append(findings, unknown("a session blocks others"))
+	}
+
+	return findings
 }
 
 // hasJustBecomeAvailable reports whether commits have been quick for too short a time to call them so. Most passes
@@ -197,12 +218,13 @@ func blockers(view server.View, blocking ag.Blocking) (findings []diagnosis.Find
 			who += " on host " + blocker.Host
 		}
 
-		kill := commands.Query("", tsql.EndSessionManually(blocker.Session))
+		kill := commands.Query("", tsql.EndSessionManually(blocker.Session, blocker.LoginTime))
 		step := advice.Do("Have its client commit or roll back, or end the session", kill).
 			Interrupting("its open transaction is rolled back")
 
-		if blocking.IsOutdated {
-			step = advice.Do("The waits cannot be read now. Look in sys.dm_exec_requests before you end a session", "")
+		// The session may no longer block others, or cannot be told from a later one with its number.
+		if blocking.IsOutdated || blocker.LoginTime == "" {
+			step = advice.Do("Look in sys.dm_os_waiting_tasks whether it still blocks, before you end the session", "")
 		}
 
 		sentence := who + " has kept other sessions waiting for its locks in database " + blocker.Database +

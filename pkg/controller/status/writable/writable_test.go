@@ -64,7 +64,9 @@ func TestCheck_GivesOneCauseWithTheStatementThatEndsIt(t *testing.T) {
 		"read-only beside writable": {manager: besideOpen(readOnly)},
 		"forgotten transaction": {
 			manager: ag.ManagerStatus{
-				Blocking: &ag.Blocking{Blockers: []ag.Blocker{{Session: 54, Login: "web", Database: "orders"}}},
+				Blocking: &ag.Blocking{Blockers: []ag.Blocker{
+					{Session: 54, Login: "web", LoginTime: "2026-12-17T14:02:31", Database: "orders"},
+				}},
 			},
 			verdict:   "Writes to orders may fail: a session blocks others (orders)",
 			statement: "KILL 54",
@@ -232,13 +234,35 @@ func TestCheck_CallsCommitsQuickOnlyAfterSomeTime(t *testing.T) {
 	}
 }
 
-func TestCheck_AdvisesNoKillOnAnOutdatedReading(t *testing.T) {
+func TestCheck_AdvisesNoKillThatCouldHitAnotherSession(t *testing.T) {
 	t.Parallel()
 
-	blocking := &ag.Blocking{Blockers: []ag.Blocker{{Session: 54, Database: "orders"}}, IsOutdated: true}
+	for _, blocking := range []*ag.Blocking{
+		{Blockers: []ag.Blocker{{Session: 54, LoginTime: "2026-12-17T14:02:31", Database: "orders"}}, IsOutdated: true},
+		{Blockers: []ag.Blocker{{Session: 54, Database: "orders"}}},
+	} {
+		causes := diagnose(runningInstance(), ag.ManagerStatus{Blocking: blocking}).Causes
+		if len(causes) != 1 || causes[0].Steps[0].Command != "" {
+			t.Errorf("got %+v", causes)
+		}
+	}
+}
 
-	causes := diagnose(runningInstance(), ag.ManagerStatus{Blocking: blocking}).Causes
-	if len(causes) != 1 || causes[0].Steps[0].Command != "" {
-		t.Errorf("got %+v", causes)
+func TestCheck_AFailedSearchIsNoAllClear(t *testing.T) {
+	t.Parallel()
+
+	for _, failed := range []ag.ManagerStatus{
+		{Blocking: &ag.Blocking{IsOutdated: true}, FileLimits: &ag.FileLimits{}},
+		{Blocking: &ag.Blocking{}, FileLimits: &ag.FileLimits{IsOutdated: true}},
+	} {
+		view := runningInstance()
+		if !diagnose(view, failed).Has(reasons.WritesNotChecked) {
+			t.Errorf("nothing is reported for %+v and %+v", failed.Blocking, failed.FileLimits)
+		}
+
+		succeeded := ag.ManagerStatus{Blocking: &ag.Blocking{}, FileLimits: &ag.FileLimits{}}
+		if causes := diagnose(view, succeeded).Causes; len(causes) > 0 {
+			t.Errorf("after a search that succeeds: %+v", causes)
+		}
 	}
 }

@@ -157,7 +157,7 @@ func TestReadFileLimits_ADatabaseThatCannotBeReadHidesNoOther(t *testing.T) {
 	dropped := ag.FullFile{Database: "gone", Name: "gone", IsFixed: true}
 	m.View.Update(func(v *local.View) { v.FileLimits = &ag.FileLimits{Full: []ag.FullFile{unread, dropped}} })
 
-	if err := survey.readFileLimits(t.Context()); err == nil {
+	if err := survey.readFileLimits(t.Context()); err == nil || !m.View.Snapshot().FileLimits.IsOutdated {
 		t.Error("the refusal is not reported")
 	}
 

@@ -3,6 +3,7 @@
 package databases
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"time"
@@ -41,9 +42,7 @@ func (s *survey) readBlocking(ctx context.Context, now time.Duration) error {
 
 	if err != nil {
 		s.maintainer.View.Update(func(v *local.View) {
-			if v.Blocking != nil {
-				v.Blocking = &ag.Blocking{Blockers: v.Blocking.Blockers, IsOutdated: true}
-			}
+			v.Blocking = &ag.Blocking{Blockers: cmp.Or(v.Blocking, &ag.Blocking{}).Blockers, IsOutdated: true}
 		})
 
 		return err
@@ -73,7 +72,8 @@ func watchBlockers(earlier []watchedBlocker, waits []mssql.Row, now time.Duratio
 
 	for _, wait := range waits {
 		session := wait.Int("blocking_session_id")
-		isSame := func(known watchedBlocker) bool { return known.Session == session }
+		loginTime := wait.Text("login_time_text")
+		isSame := func(known watchedBlocker) bool { return known.Session == session && known.LoginTime == loginTime }
 
 		if isWaiting[session] || slices.ContainsFunc(next, isSame) || len(next) == maxBlockers {
 			continue
@@ -85,10 +85,11 @@ func watchBlockers(earlier []watchedBlocker, waits []mssql.Row, now time.Duratio
 			next = append(next, earlier[i])
 		} else if waited >= suspiciousWait {
 			next = append(next, watchedBlocker{since: now - waited, Blocker: ag.Blocker{
-				Session:  session,
-				Login:    wait.Text("login_name"),
-				Host:     wait.Text("host_name"),
-				Database: wait.Text(tsql.DatabaseName),
+				Session:   session,
+				Login:     wait.Text("login_name"),
+				Host:      wait.Text("host_name"),
+				LoginTime: loginTime,
+				Database:  wait.Text(tsql.DatabaseName),
 			}})
 		}
 	}

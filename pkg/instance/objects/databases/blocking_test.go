@@ -7,6 +7,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
@@ -28,7 +29,7 @@ func TestSurvey_ReportsAForgottenTransactionAlthoughClientsGiveUp(t *testing.T) 
 
 		// Each reading meets another request, which has waited for five seconds and gives up after six. Its plan is
 		// parallel, so sys.dm_exec_requests does not show what it waits for.
-		blockersAfterAWait := func() []int64 {
+		blockersAfterAWait := func() []ag.Blocker {
 			go func() {
 				_, _ = w.admin.ExecContext(t.Context(), "USE orders; SET LOCK_TIMEOUT 6000; DELETE t OPTION (MAXDOP 2)")
 			}()
@@ -37,11 +38,11 @@ func TestSurvey_ReportsAForgottenTransactionAlthoughClientsGiveUp(t *testing.T) 
 			w.nextSurvey()
 			time.Sleep(25 * time.Second)
 
-			var sessions []int64
+			var sessions []ag.Blocker
 
 			for _, blocker := range w.survey.maintainer.View.Snapshot().Blocking.Blockers {
 				if blocker.Login == "web" && blocker.Database == "orders" {
-					sessions = append(sessions, blocker.Session)
+					sessions = append(sessions, blocker)
 				}
 			}
 
@@ -57,7 +58,13 @@ func TestSurvey_ReportsAForgottenTransactionAlthoughClientsGiveUp(t *testing.T) 
 			t.Fatalf("after a minute: %v", sessions)
 		}
 
-		w.run(tsql.EndSessionManually(sessions[0]))
+		w.run(tsql.EndSessionManually(sessions[0].Session, "1999-01-01T00:00:00"))
+
+		if len(blockersAfterAWait()) != 1 {
+			t.Fatal("the advice for an earlier session with that number has ended this one")
+		}
+
+		w.run(tsql.EndSessionManually(sessions[0].Session, sessions[0].LoginTime))
 
 		if sessions := blockersAfterAWait(); len(sessions) > 0 {
 			t.Errorf("after the advised statement: %v", sessions)
@@ -67,6 +74,32 @@ func TestSurvey_ReportsAForgottenTransactionAlthoughClientsGiveUp(t *testing.T) 
 
 		if w.nextSurvey(); !w.survey.maintainer.View.Snapshot().Blocking.IsOutdated {
 			t.Error("the result counts as current after a refusal")
+		}
+	})
+}
+
+func TestSurvey_ASearchThatNeverSucceededIsUnknownUntilItDoes(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newDriftWorld(t)
+		w.run("EXEC mssqlsim.fault @kind = N'refuse', @text = N'LockWaits'")
+		w.run("EXEC mssqlsim.fault @kind = N'refuse', @text = N'FilesOfLimitedDatabases'")
+		w.survey.forgetFactsOfPrimary()
+
+		for _, isUnknown := range []bool{true, false} {
+			time.Sleep(statesInterval)
+			w.survey.runRound(t.Context())
+
+			facts := w.survey.maintainer.View.Snapshot()
+			if facts.Blocking == nil || facts.Blocking.IsOutdated != isUnknown {
+				t.Errorf("unknown is %t, and the blocking %+v", isUnknown, facts.Blocking)
+			}
+
+			if facts.FileLimits == nil || facts.FileLimits.IsOutdated != isUnknown {
+				t.Errorf("unknown is %t, and the limits %+v", isUnknown, facts.FileLimits)
+			}
+
+			w.run("EXEC mssqlsim.fault @kind = N'refuse', @on = '0'")
 		}
 	})
 }

@@ -3,6 +3,7 @@
 package databases
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -34,15 +35,21 @@ type fileSet struct {
 }
 
 // readFileLimits stores in the view which files are full and may not grow. A file that cannot be read keeps its
-// previous result.
+// previous result, and the whole is then marked as outdated.
 func (s *survey) readFileLimits(ctx context.Context) error {
+	previous := cmp.Or(s.maintainer.View.Snapshot().FileLimits, &ag.FileLimits{})
+
+	var files []mssql.Row
+
 	conn, err := s.session.Open(ctx)
-	if err != nil {
-		return err
+	if err == nil {
+		files, err = mssql.Rows(conn.Query(ctx, tsql.FilesOfLimitedDatabases()))
 	}
 
-	files, err := mssql.Rows(conn.Query(ctx, tsql.FilesOfLimitedDatabases()))
 	if err != nil {
+		outdated := ag.FileLimits{Full: previous.Full, IsOutdated: true}
+		s.maintainer.View.Update(func(v *local.View) { v.FileLimits = &outdated })
+
 		return err
 	}
 
@@ -51,13 +58,12 @@ func (s *survey) readFileLimits(ctx context.Context) error {
 		failures []error
 	)
 
-	previous := s.maintainer.View.Snapshot().FileLimits
-
 	for _, set := range fileSetsOf(files) {
 		isFull, err := set.isFull(ctx, conn)
 		if err != nil {
 			failures = append(failures, fmt.Errorf("database %s: %w", set.first.Database, err))
-			isFull = previous != nil && slices.Contains(previous.Full, set.first)
+			limits.IsOutdated = true
+			isFull = slices.Contains(previous.Full, set.first)
 		}
 
 		if isFull && len(limits.Full) < maxFullFiles {

@@ -79,13 +79,14 @@ func (s *survey) runRound(ctx context.Context) {
 		s.readStates(ctx)
 	}
 
-	hasFullFile := view.FileLimits != nil && len(view.FileLimits.Full) > 0
-	if writable && (surveyDue || (hasFullFile && now >= s.nextFileLimits)) {
+	watchesFiles := view.FileLimits != nil && (len(view.FileLimits.Full) > 0 || view.FileLimits.IsOutdated)
+	if writable && (surveyDue || (watchesFiles && now >= s.nextFileLimits)) {
 		s.nextFileLimits = now + statesInterval
 		s.maintainer.LogOnce("size limits of the files", s.readFileLimits(ctx))
 	}
 
-	if writable && (surveyDue || (len(s.blockers) > 0 && now >= s.nextBlocking)) {
+	watchesWaits := len(s.blockers) > 0 || (view.Blocking != nil && view.Blocking.IsOutdated)
+	if writable && (surveyDue || (watchesWaits && now >= s.nextBlocking)) {
 		s.nextBlocking = now + statesInterval
 		s.maintainer.LogOnce("waits for locks", s.readBlocking(ctx, now))
 	}

@@ -305,7 +305,7 @@ func TestSurvey_ARefusedReadingDoesNotCountAsUnchanged(t *testing.T) {
 	})
 }
 
-func TestSurvey_ADenialOfInsertOverridesADeclaredRole(t *testing.T) {
+func TestSurvey_ADenialOverridesADeclaredRole(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		w := newDriftWorld(t)
@@ -314,12 +314,21 @@ func TestSurvey_ADenialOfInsertOverridesADeclaredRole(t *testing.T) {
 		w.login.AddMissingRoles = true
 		w.run("USE orders; DENY DELETE TO web") // That only narrows the role.
 
-		for _, denial := range []string{"INSERT TO web", "INSERT, UPDATE ON SCHEMA::dbo TO public"} {
-			w.run("USE orders; DENY " + denial)
+		w.run("USE orders; CREATE ROLE team; CREATE ROLE staff; " +
+			"ALTER ROLE team ADD MEMBER web; ALTER ROLE staff ADD MEMBER team")
+
+		for _, denial := range []string{
+			"DENY INSERT TO web", "DENY INSERT, UPDATE ON SCHEMA::dbo TO public", "DENY SELECT TO team",
+			"DENY CONTROL TO web", "DENY CONTROL TO staff", "DENY CONTROL ON SCHEMA::dbo TO team",
+			"DENY CONNECT TO staff",
+			"ALTER ROLE db_denydatawriter ADD MEMBER team", "ALTER ROLE db_denydatareader ADD MEMBER staff",
+		} {
+			w.run("USE orders; " + denial)
 
 			found := w.report().Denials
 			if len(found) != 1 || w.applicationWorks(t.Context()) {
-				t.Fatalf("after DENY %s: %+v", denial, found)
+				t.Errorf("after %s: %+v", denial, found)
+				continue
 			}
 
 			person, err := w.copier.DialSysadmin(t.Context())
@@ -329,7 +338,7 @@ func TestSurvey_ADenialOfInsertOverridesADeclaredRole(t *testing.T) {
 
 			err = errors.Join(person.Exec(t.Context(), "USE orders; "+tsql.EndDenialManually(found[0])), person.Close())
 			if diff := cmp.Diff(reported{}, w.report()); err != nil || diff != "" || !w.applicationWorks(t.Context()) {
-				t.Errorf("after the end of DENY %s: %v %s", denial, err, diff)
+				t.Errorf("after the end of %s: %v %s", denial, err, diff)
 			}
 		}
 	})

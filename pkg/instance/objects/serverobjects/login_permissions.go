@@ -79,7 +79,7 @@ func (a applicationLogin) reconcilePermissions(
 	result.Differences = append(result.Differences, found.Differences()...)
 
 	if database.declared != nil {
-		result.Denials = append(result.Denials, found.DeniedWrites(*database.declared)...)
+		result.Denials = append(result.Denials, found.OverridingDenials(*database.declared)...)
 	}
 
 	if err == nil && isExecuteRefused {
