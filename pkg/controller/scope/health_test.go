@@ -18,6 +18,7 @@ func TestCheckHealth_AFindingEndsWithItsCause(t *testing.T) {
 	t.Parallel()
 
 	object := metav1.ObjectMeta{Namespace: "data", Name: "shop"}
+	instance := &v1alpha1.SQLServerInstance{ObjectMeta: object}
 	group := &v1alpha1.SQLServerAvailabilityGroup{ObjectMeta: object}
 	group.Spec.Replicas = make([]v1alpha1.AGReplicaSpec, 3)
 
@@ -30,7 +31,7 @@ func TestCheckHealth_AFindingEndsWithItsCause(t *testing.T) {
 		reasons.NoWorkerThreads:  {Silence: ag.SilenceNoWorkers},
 		reasons.HealthCheckError: {System: 1, Resource: ag.ComponentError, QueryProcessing: 1},
 	} {
-		for _, view := range []server.View{server.Of(&v1alpha1.SQLServerInstance{ObjectMeta: object}), server.Of(group)} {
+		for _, view := range []server.View{server.Of(instance), server.Of(group)} {
 			isReportedAfter := func(manager ag.ManagerStatus) bool {
 				now := time.Unix(1800000000, 0)
 
