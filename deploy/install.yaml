@@ -1227,8 +1227,8 @@ spec:
                     minimum: 30
                     type: integer
                   healthCheck:
-                    description: 'Disabled: failed health checks do not kill the primary;
-                      the status still shows their results. A change restarts nothing.
+                    description: 'Disabled: failed health checks kill no server; the
+                      status still shows their results. A change restarts nothing.
                       Default Enabled.'
                     enum:
                     - Enabled
@@ -5165,6 +5165,13 @@ spec:
                       description: Whether the primary reports that the replica is
                         connected.
                       type: boolean
+                    damagedDatabases:
+                      description: Databases of the group in which the replica has
+                        recorded damaged pages, at most 50.
+                      items:
+                        type: string
+                      type: array
+                      x-kubernetes-list-type: atomic
                     databases:
                       description: Databases that are not synchronized, at most 20.
                       items:
@@ -8489,6 +8496,15 @@ spec:
                 x-kubernetes-validations:
                 - message: each entry of envFrom needs either configMapRef or secretRef
                   rule: self.all(e, has(e.configMapRef) != has(e.secretRef))
+              healthCheck:
+                description: 'Enabled: SQL Server is killed and started again after
+                  it has been frozen, or has reported a severe error of the server,
+                  for three minutes. Disabled: the status only reports that. A change
+                  restarts nothing. Default Enabled.'
+                enum:
+                - Enabled
+                - Disabled
+                type: string
               hostAliases:
                 description: Additional entries in /etc/hosts of the pods.
                 items:

@@ -1218,8 +1218,8 @@ spec:
                     minimum: 30
                     type: integer
                   healthCheck:
-                    description: 'Disabled: failed health checks do not kill the primary;
-                      the status still shows their results. A change restarts nothing.
+                    description: 'Disabled: failed health checks kill no server; the
+                      status still shows their results. A change restarts nothing.
                       Default Enabled.'
                     enum:
                     - Enabled
@@ -5156,6 +5156,13 @@ spec:
                       description: Whether the primary reports that the replica is
                         connected.
                       type: boolean
+                    damagedDatabases:
+                      description: Databases of the group in which the replica has
+                        recorded damaged pages, at most 50.
+                      items:
+                        type: string
+                      type: array
+                      x-kubernetes-list-type: atomic
                     databases:
                       description: Databases that are not synchronized, at most 20.
                       items:

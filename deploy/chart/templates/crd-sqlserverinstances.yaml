@@ -1573,6 +1573,15 @@ spec:
                 x-kubernetes-validations:
                 - message: each entry of envFrom needs either configMapRef or secretRef
                   rule: self.all(e, has(e.configMapRef) != has(e.secretRef))
+              healthCheck:
+                description: 'Enabled: SQL Server is killed and started again after
+                  it has been frozen, or has reported a severe error of the server,
+                  for three minutes. Disabled: the status only reports that. A change
+                  restarts nothing. Default Enabled.'
+                enum:
+                - Enabled
+                - Disabled
+                type: string
               hostAliases:
                 description: Additional entries in /etc/hosts of the pods.
                 items:
