@@ -157,13 +157,13 @@ e2e: cluster-deps build image ## End-to-end tests on the local cluster (CLUSTER=
 	KUBECTL_MSSQL_E2E=1 $(GOTEST) -count=1 -timeout 60m -v ./tests/e2e
 
 # The suite NAME is the tests that begin with TestNAME.
-SUITES := $(addprefix e2e-,faults changes calm pairs random nodeloss backups daytwo options import see upgrade deploy demo directory features platform exam drift refusals gitops)
+SUITES := $(addprefix e2e-,faults changes calm pairs random nodeloss backups daytwo options import see upgrade deploy demo directory features platform exam drift refusals gitops defaults)
 .PHONY: $(SUITES)
 $(SUITES): SEEDS = 1..12
 $(SUITES): export KUBECTL_MSSQL_SEEDS = $(SEEDS)
 $(SUITES): export KUBECTL_MSSQL_FOR = $(FOR)
 $(SUITES): e2e-%:
-	KUBECTL_MSSQL_E2E=1 KUBECTL_MSSQL_SUITE=$* $(GOTEST) -count=1 -timeout 120m $(if $(filter exam drift refusals backups,$*),-parallel 5) -v -run 'Test(?i:$*)$(if $(filter pairs,$*),/)$(PART)' ./tests/e2e $(ARGS)
+	KUBECTL_MSSQL_E2E=1 KUBECTL_MSSQL_SUITE=$* $(GOTEST) -count=1 -timeout 120m $(if $(filter exam drift refusals backups defaults,$*),-parallel 5) -v -run 'Test(?i:$*)$(if $(filter pairs,$*),/)$(PART)' ./tests/e2e $(ARGS)
 e2e-faults: deps image ## Faults of processes, pods, nodes, networks and control plane on the local cluster (about 40 minutes)
 e2e-changes: cluster-deps build image ## Fence, resize, restart and a move without an operator under a writing client (about twenty minutes; PART=_Logins runs one)
 e2e-calm: cluster-deps build image ## Planned operations raise no warning, and hide no killed replica (about ten minutes)
@@ -179,6 +179,7 @@ e2e-options: cluster-deps image ## Contained groups, server settings, preferred 
 e2e-features: cluster-deps image ## Ten pairs of features, such as TDE in a contained group and a standby through a replacement (about six minutes)
 e2e-platform: cluster-deps build image ## Deletion protection, hibernation, other and copied volumes, sidecars, long names, NetworkPolicies and another namespace under a writing client, and the Helm chart (about thirty minutes; PART=_Helm runs one)
 e2e-gitops: cluster-deps build image ## Rebuilds from Git, their waits, a wrong image and a prune, synced with Flux's library (about twenty minutes; PART=Group runs one)
+e2e-defaults: deps build image ## The smallest manifests through a prune, a deleted namespace, a crash, a freeze, a newer version and lost volumes (about twenty-five minutes; PART=/instance runs two)
 e2e-import: cluster-deps image ## Imports from files and stores, cutovers, a standby and first scripts (about twenty minutes; PART=Upload runs one)
 e2e-see: test-deps build image ## Metrics, alerts and Grafana's queries in a real Prometheus, and the dashboard in a browser (about fifteen minutes; PART=Prometheus runs one)
 e2e-directory: directory-deps image ## Windows logins with tickets of a Samba domain, through failovers, new keytabs and an outage of the directory (about five minutes)

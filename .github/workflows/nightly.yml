@@ -18,6 +18,7 @@ jobs:
         - e2e-calm
         - e2e-changes
         - e2e-daytwo
+        - e2e-defaults
         - e2e-demo
         - e2e-deploy
         - e2e-directory
