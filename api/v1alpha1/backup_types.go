@@ -229,6 +229,9 @@ type BackupStatus struct {
 	// +kubebuilder:validation:MaxItems=20
 	// +listType=atomic
 	EarlierArchives []string `json:"earlierArchives,omitempty"`
+	// True if the data volumes record that the server was recovered from encrypted backups. Unlike
+	// status.restore.sourceEncrypted, it returns when the resource is created again.
+	SourceEncrypted bool `json:"sourceEncrypted,omitempty"`
 	// Time since which every database has had a full backup.
 	LastFullTime *metav1.Time `json:"lastFullTime,omitempty"`
 	// What is wrong with the backups, the worst first.

@@ -393,13 +393,27 @@ func TestAServerThatIsRecoveredFromEncryptedBackupsGoesOnEncrypting(t *testing.T
 	l.expect(true, v1alpha1.ReasonServerRestored)
 
 	for _, step := range []struct {
-		patch    string
-		encrypts bool
+		patch string
+		// losesStatus stands for a prune and its revert.
+		losesStatus, encrypts bool
 	}{
 		{patch: `{"spec":{"restoreFrom":null}}`, encrypts: true},
+		{patch: `{"spec":{"backup":{"ifArchiveExists":"StartEmpty"}}}`, losesStatus: true, encrypts: true},
 		{patch: `{"spec":{"backup":{"ignoreSourceEncryption":true}}}`, encrypts: false},
 	} {
 		l.patch(t, l.instance(t, l.ns, "shop"), step.patch)
+
+		if step.losesStatus {
+			instance := l.instance(t, l.ns, "shop")
+			instance.Status = v1alpha1.SQLServerInstanceStatus{}
+
+			if err := l.cli.Status().Update(t.Context(), instance); err != nil {
+				t.Fatal(err)
+			}
+
+			l.step()
+		}
+
 		l.step()
 
 		hasCertificatePolicy := l.managerConfig(t, l.ns).Encryption != nil

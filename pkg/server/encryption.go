@@ -15,8 +15,13 @@ func (v View) EncryptsBackups() bool {
 
 // InheritsEncryption reports whether the server encrypts its backups because it was recovered from encrypted ones.
 func (v View) InheritsEncryption() bool {
-	restore := v.Status().Restore
-	return restore != nil && restore.SourceEncrypted && CanInheritEncryption(v.ServerSpec())
+	return v.HasEncryptedSource() && CanInheritEncryption(v.ServerSpec())
+}
+
+// HasEncryptedSource reports whether the server was recovered from encrypted backups.
+func (v View) HasEncryptedSource() bool {
+	restore, backups := v.Status().Restore, v.Status().Backup
+	return (restore != nil && restore.SourceEncrypted) || (backups != nil && backups.SourceEncrypted)
 }
 
 // CanInheritEncryption reports whether a server with this spec goes on encrypting after a recovery from encrypted

@@ -24,6 +24,8 @@ type Backup struct {
 	Earlier []string
 	// ConflictAt is when the archive was started, if that was because another cluster wrote to the one before it.
 	ConflictAt time.Time
+	// SourceEncrypted is true if the PVCs record that the server was recovered from encrypted backups.
+	SourceEncrypted bool
 	// SavedKey is the public half of the recovery key, if its private half is known to exist outside the cluster.
 	SavedKey string
 }

@@ -28,6 +28,8 @@ type record struct {
 	Earlier []string `json:"earlier,omitempty"`
 	// ConflictAt is when the archive was started, if that was because another cluster wrote to the one before it.
 	ConflictAt time.Time `json:"conflictAt,omitzero"`
+	// SourceEncrypted is true if the databases were recovered from encrypted backups.
+	SourceEncrypted bool `json:"sourceEncrypted,omitempty"`
 }
 
 // recordOf returns the record of a PVC. One that cannot be read counts as absent, which at worst starts a new archive.
@@ -48,8 +50,9 @@ func (r record) isRecordedOn(claim *corev1.PersistentVolumeClaim) bool {
 
 	sameArchives := stored.Archive == r.Archive && slices.Equal(stored.Earlier, r.Earlier)
 	sameOwner := stored.Owner == r.Owner && stored.Recreated == r.Recreated
+	sameNotes := stored.ConflictAt.Equal(r.ConflictAt) && stored.SourceEncrypted == r.SourceEncrypted
 
-	return sameArchives && sameOwner && stored.ConflictAt.Equal(r.ConflictAt)
+	return sameArchives && sameOwner && sameNotes
 }
 
 // history is what is known about the archives of one server.
@@ -68,6 +71,8 @@ type history struct {
 	statusArchives []string
 	// contestedArchive is an archive to which an instance manager has seen another cluster write, or "".
 	contestedArchive string
+	// hasEncryptedSource is true if the status or a PVC has [record.SourceEncrypted].
+	hasEncryptedSource bool
 }
 
 // withClaims returns h with the records of the PVCs.
@@ -80,6 +85,8 @@ func (h history) withClaims(claims []*corev1.PersistentVolumeClaim) history {
 		if !ok {
 			continue
 		}
+
+		h.hasEncryptedSource = h.hasEncryptedSource || stored.SourceEncrypted
 
 		if stored.UID == claim.UID {
 			h.ownRecords = append(h.ownRecords, stored)
@@ -112,7 +119,7 @@ type choice struct {
 // chooseArchive decides whether the server continues its archive or starts one named newID. An archive must hold only
 // one history of the databases (B2). When in doubt it starts a new archive, which costs only a full backup.
 func (h history) chooseArchive(newID string, now time.Time) choice {
-	chosen := choice{record: record{Owner: h.owner}}
+	chosen := choice{record: record{Owner: h.owner, SourceEncrypted: h.hasEncryptedSource}}
 
 	switch latest := h.latestRecords(); {
 	case len(latest) == 0 && h.copiedArchive != "":

@@ -477,6 +477,7 @@ func (f facts) databasesBackedUpCondition(sums totals, healthy metav1.Condition)
 func (f facts) backupStatus(sums totals, findings []finding, oldStatus *v1alpha1.BackupStatus) *v1alpha1.BackupStatus {
 	status := &v1alpha1.BackupStatus{RejectedGeneration: f.RejectedGeneration}
 	oldStatus = cmp.Or(oldStatus, &v1alpha1.BackupStatus{})
+	status.SourceEncrypted = f.SourceEncrypted || oldStatus.SourceEncrypted
 
 	for _, problem := range findings[:min(len(findings), backup.MaxProblems)] {
 		status.Problems = append(status.Problems, problem.forStatus())

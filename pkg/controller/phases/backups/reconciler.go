@@ -20,6 +20,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/infra/kube"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/infra/tasks"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
 )
@@ -284,7 +285,11 @@ func (r *Reconciler) withArchive(
 	findings scope.Backup,
 	deliveredPolicy *backup.Policy,
 ) scope.Backup {
-	archives := history{owner: sc.Server.UID, statusArchives: archivesInStatus(sc.Server)}
+	archives := history{
+		owner:              sc.Server.UID,
+		statusArchives:     archivesInStatus(sc.Server),
+		hasEncryptedSource: sc.Server.HasEncryptedSource(),
+	}
 	if deliveredPolicy != nil {
 		archives.deliveredArchive = deliveredPolicy.Archive
 		archives.deliveredRecreated = deliveredPolicy.Recreated
@@ -313,7 +318,11 @@ func (r *Reconciler) withArchive(
 	policy.Origin = originOf(sc.Server)
 	policy.Sleeps = knownSleeps(sc.Server.Status(), deliveredPolicy, policy.Retention())
 
+	// After the resource was created again, no backup may be taken in plain before the status knows of this.
+	policy.Encrypt = policy.Encrypt || (current.SourceEncrypted && server.CanInheritEncryption(sc.Server.Spec))
+
 	findings.Policy = &policy
+	findings.SourceEncrypted = current.SourceEncrypted
 	findings.Earlier = current.Earlier
 	findings.ConflictAt = current.ConflictAt
 
