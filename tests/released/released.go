@@ -99,6 +99,7 @@ var Areas = []string{
 	"orphaned users",
 	"express witness", "grants", "server identities", "templates", "template trials",
 	"standard edition", "stored findings", "frozen status", "archive owners", "backup create",
+	"owner.json", "archive.json",
 }
 
 // Release is the folder of one release, in the hands of one check.

@@ -188,7 +188,12 @@ func keepResource(t *testing.T, r *Release, u *unstructured.Unstructured) {
 	next := g.Status.DeepCopy()
 	next.Memory = nil
 	next.History = nil
-	next.LastRequest = nil
+
+	if last := next.LastRequest; last != nil {
+		// The report of a backup is no part of that memory. It stays in the status with its request.
+		next.LastRequest = &v1alpha1.LastRequestStatus{ID: last.ID, Backup: last.Backup}
+	}
+
 	kubestore.SetMemory(next, kubestore.MemoryFromStatus(&g.Status))
 	r.KeepMembers(u.GetKind()+".status", encoded(t, g.Status), encoded(t, next))
 }

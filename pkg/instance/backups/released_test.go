@@ -3,12 +3,15 @@
 package backups
 
 import (
+	"encoding/json"
 	"log/slog"
 	"path"
 	"strings"
 	"testing"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/archive"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/chain"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/store/storetest"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/local"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume/spool"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/released"
@@ -29,6 +32,28 @@ func TestReleased_TheSpoolIsReadWhole(t *testing.T) {
 
 		for _, file := range r.Glob("volume/*/spool/term/last") {
 			r.KeepRead("term/last", r.Read(file), schedulerOn(r.Spool(file)).readLastEpoch(), nil)
+		}
+	})
+}
+
+// The choice among archives depends on the time of creation in archive.json.
+func TestReleased_TheCopyOnAVolumeBringsBackALostArchiveJSON(t *testing.T) {
+	t.Parallel()
+	released.CheckSince(t, "0.8.0", "archive.json", func(t *testing.T, r *released.Release) {
+		for _, file := range r.Glob("volume/*/spool/term/archive.json") {
+			var then archive.Info
+			if err := json.Unmarshal(r.Read(file), &then); err != nil {
+				t.Fatal(err)
+			}
+
+			server := schedulerOn(r.Spool(file)).environment
+
+			reopened, err := server.createOrReopen(t.Context(), storetest.New(), archive.Info{ID: then.ID})
+			if err != nil {
+				t.Fatal(err)
+			}
+
+			r.KeepRead("the copy", r.Read(file), reopened.Info(), nil)
 		}
 	})
 }

@@ -4,10 +4,12 @@ package volume
 
 import (
 	"encoding/json"
+	"errors"
 	"os"
 	"path/filepath"
 	"testing"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/released"
 )
 
@@ -85,6 +87,27 @@ func TestReleased_TheManagersLoginIsReadWhole(t *testing.T) {
 	keepFile(t, "login.json", func(dir string) (Login, error) {
 		f, err := OpenLogin(dir)
 		return f.Get(), err
+	})
+}
+
+// A volume whose owner is not read counts as this replica's own, so a copy would connect to the original group.
+func TestReleased_TheOwnerOfAVolumeIsReadWhole(t *testing.T) {
+	t.Parallel()
+	released.CheckSince(t, "0.8.0", "owner.json", func(t *testing.T, r *released.Release) {
+		r.Keep("keys/owner.json.txt", released.Keys("owner.json", Ownership{}))
+
+		for _, file := range r.Glob("volume/*/owner.json") {
+			options := config.Options{DataDir: t.TempDir()}
+			if err := errors.Join(
+				os.Mkdir(options.StateDir(), 0o700),
+				os.WriteFile(filepath.Join(options.StateDir(), "owner.json"), r.Read(file), 0o600),
+			); err != nil {
+				t.Fatal(err)
+			}
+
+			ownership, _, err := ReadOwnership(options)
+			r.KeepRead("the file", r.Read(file), ownership, err)
+		}
 	})
 }
 
