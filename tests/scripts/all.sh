@@ -20,7 +20,7 @@ if [ -n "$(git status --porcelain -- . ':!docs/contributing/safety-rules.md')" ]
 fi
 
 # Each commit has seeds of its own, in the range that has every ingredient, so a resumed run has the same ones.
-first_seed=$((85000000001 + 0x$(git rev-parse HEAD | cut -c1-6) * 1000))
+first_seed=$((200000000001 + 0x$(git rev-parse HEAD | cut -c1-6) * 1000))
 seeds=${SEEDS:-$first_seed..$((first_seed + seeds_per_class - 1))}
 
 if ! [[ $seeds =~ ^[0-9]+(\.\.[0-9]+)?(,[0-9]+(\.\.[0-9]+)?)*$ ]]; then

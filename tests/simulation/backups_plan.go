@@ -119,6 +119,7 @@ func backupsPlan(seed uint64) plan {
 
 	p = withIdlePeriods(withMishaps(p))
 	p = withManagers070(withManagers060(withManagers050(withManagers040(withManagers030(p)))))
+	p = withManagers080(p)
 
 	return withRebuilds(withKeys(p))
 }

@@ -116,6 +116,7 @@ func (c *cluster) addNode(p plan, i int) {
 	n.hasManager050 = slices.Contains(p.managers050, i)
 	n.hasManager060 = slices.Contains(p.managers060, i)
 	n.hasManager070 = slices.Contains(p.managers070, i)
+	n.hasManager080 = slices.Contains(p.managers080, i)
 	n.podUID = "pod-" + n.name
 	n.pvcUID = "pvc-" + n.name + "-0"
 

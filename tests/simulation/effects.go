@@ -221,6 +221,7 @@ func (k *checker) rebuildReplica(o offer) error {
 	replica.hasManager050 = false
 	replica.hasManager060 = false
 	replica.hasManager070 = false
+	replica.hasManager080 = false
 
 	return nil
 }

@@ -44,6 +44,8 @@ func (n *node) dutiesOfLaterReleases() []string {
 		return dutiesSince060()
 	case n.hasManager070:
 		return dutiesSince070()
+	case n.hasManager080:
+		return dutiesSince080()
 	}
 
 	return nil
@@ -128,6 +130,8 @@ func (n *node) startManager() (*manager, error) {
 		m.handler = newHandler060(m.handler)
 	case n.hasManager070:
 		m.handler = newHandler070(m.handler)
+	case n.hasManager080:
+		m.handler = newHandler080(m.handler)
 	}
 
 	n.manager = m

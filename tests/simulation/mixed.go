@@ -66,6 +66,7 @@ func mixedPlan(seed uint64) plan {
 
 	p = withIdlePeriods(p)
 	p = withManagers070(withManagers060(withManagers050(withManagers040(withManagers030(p)))))
+	p = withManagers080(p)
 
 	return withStandardEdition(withWitnessRule(withRefusalFaults(withTwoHistories(p))))
 }

@@ -52,7 +52,7 @@ type node struct {
 	crashes   int // in a row, for the kubelet's back-off
 	kubelet   kubelet
 
-	// hasManager010 to hasManager070 say that its instance manager is of that release, from 0.1.0 to 0.7.0.
+	// hasManager010 to hasManager080 say that its instance manager is of that release, from 0.1.0 to 0.8.0.
 	hasManager010 bool
 	hasManager020 bool
 	hasManager030 bool
@@ -60,6 +60,7 @@ type node struct {
 	hasManager050 bool
 	hasManager060 bool
 	hasManager070 bool
+	hasManager080 bool
 	pollFaults    pollFaults
 	// linksOpened counts the connections that its mirroring endpoint has had.
 	linksOpened int

@@ -40,8 +40,8 @@ type plan struct {
 	// lossNeedsForcedOperation accepts a loss only while the Lease records a forced operation. It is for schedules in
 	// which only the product promotes.
 	lossNeedsForcedOperation bool
-	// managers010 to managers070 have the indexes of the replicas whose instance managers are of the releases 0.1.0 to
-	// 0.7.0.
+	// managers010 to managers080 have the indexes of the replicas whose instance managers are of the releases 0.1.0 to
+	// 0.8.0.
 	managers010 []int
 	managers020 []int
 	managers030 []int
@@ -49,6 +49,7 @@ type plan struct {
 	managers050 []int
 	managers060 []int
 	managers070 []int
+	managers080 []int
 	// majorVersion is that of SQL Server. 0 means 16.
 	majorVersion int
 	settings     userSettings

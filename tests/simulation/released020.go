@@ -67,6 +67,8 @@ type olderHandler struct {
 	// status reduces today's status to that of the release.
 	status func(ag.ManagerStatus) ag.ManagerStatus
 	tasks  []ag.TaskKind
+	// hasFinalList is true if the release serves the final list of logins and jobs, as all do since 0.8.0.
+	hasFinalList bool
 }
 
 // Status implements managerapi.Handler. It reports the status as the older release does.
@@ -92,9 +94,9 @@ func (h olderHandler) Task(ctx context.Context, t ag.Task) (ag.TaskAnswer, error
 	return h.Handler.Task(ctx, t)
 }
 
-// Objects implements managerapi.Handler. The path of the final list came later.
+// Objects implements managerapi.Handler. It has no path for the final list unless the release has one.
 func (h olderHandler) Objects(ctx context.Context, replica string, r managerapi.ObjectsRequest) ([]byte, error) {
-	if r.Final {
+	if r.Final && !h.hasFinalList {
 		return nil, &managerapi.StatusError{Status: http.StatusNotFound, Message: "no reason given"}
 	}
 

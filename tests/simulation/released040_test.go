@@ -33,6 +33,7 @@ func expectDrawnOnlyAbove(t *testing.T, threshold uint64, ofRelease func(plan) [
 
 			older := slices.Concat(
 				p.managers010, p.managers020, p.managers030, p.managers040, p.managers050, p.managers060, p.managers070,
+				p.managers080,
 			)
 			for i, replica := range older {
 				if slices.Contains(older[:i], replica) {

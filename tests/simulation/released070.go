@@ -11,10 +11,9 @@ import (
 
 // A manager of 0.7.0 differs from today's only in what it answers and in the duties that came later.
 
-// dutiesSince070 names what managers have learned to do since 0.7.0. A new duty asks ag.Omit for its name and is
-// entered here. Managers of all earlier releases then run without it.
+// dutiesSince070 names what managers have learned to do since 0.7.0. Managers of 0.7.0 run without it.
 func dutiesSince070() []string {
-	return []string{ag.FeatureKeepNominations, ag.FeatureClaimPreviousTerm}
+	return append(dutiesSince080(), ag.FeatureKeepNominations, ag.FeatureClaimPreviousTerm)
 }
 
 // manager070 has the members of /v1/status in that release, and is never changed. Their values are passed on as

@@ -220,6 +220,10 @@ func (r result) fullReport() string {
 		fmt.Fprintf(&b, "  managers of 0.7.0: %v\n", r.plan.managers070)
 	}
 
+	if len(r.plan.managers080) > 0 {
+		fmt.Fprintf(&b, "  managers of 0.8.0: %v\n", r.plan.managers080)
+	}
+
 	if s := r.plan.size; s != nil {
 		fmt.Fprintf(
 			&b,
