@@ -194,17 +194,17 @@ e2e-rest: deps image ## The writes that the API server counts during REST (10m) 
 ##@ Benchmarks
 OUTAGE_RUNS ?= 9
 OUTAGE_TURNS ?= 3
-OUTAGE_BESIDE ?= 0.7.0
+OUTAGE_BESIDE ?= 0.8.0
 OUTAGE_FROM_REST ?= true
 .PHONY: bench-outage
-bench-outage: deps image ## What clients notice of each kind of loss, beside a bare FAILOVER and 0.7.0 (PART=Handovers OUTAGE_RUNS=9 OUTAGE_ROWS=…): docs/contributing/benchmarks.md#outages
+bench-outage: deps image ## What clients notice of each kind of loss, beside a bare FAILOVER and 0.8.0 (PART=Handovers OUTAGE_RUNS=9 OUTAGE_ROWS=…): docs/contributing/benchmarks.md#outages
 	KUBECTL_MSSQL_E2E=1 KUBECTL_MSSQL_OUTAGES=$(OUTAGE_RUNS) KUBECTL_MSSQL_OUTAGE_ROWS='$(OUTAGE_ROWS)' KUBECTL_MSSQL_OUTAGE_TURNS=$(OUTAGE_TURNS) \
 		KUBECTL_MSSQL_OUTAGE_BESIDE=$(OUTAGE_BESIDE) KUBECTL_MSSQL_OUTAGE_FROM_REST=$(OUTAGE_FROM_REST) \
 		$(GOTEST) -count=1 -timeout 6h -v -run '^Test($(or $(PART),Handovers|Outages|RepeatedCrashes))$$' ./tests/e2e
 
 BENCH_MANAGER_FOR ?= 2m
 .PHONY: bench-manager
-bench-manager: deps image ## What one group at rest costs controllers and instance managers, beside 0.7.0, in about eighteen minutes (BENCH_MANAGER_FOR=2m ROUNDS=2)
+bench-manager: deps image ## What one group at rest costs controllers and instance managers, beside 0.8.0, in about eighteen minutes (BENCH_MANAGER_FOR=2m ROUNDS=2)
 	KUBECTL_MSSQL_E2E=1 KUBECTL_MSSQL_BENCH_MANAGER=$(BENCH_MANAGER_FOR) KUBECTL_MSSQL_BENCH_ROUNDS=$(or $(ROUNDS),2) $(GOTEST) -count=1 -timeout 60m -v -run TestManagerCost ./tests/e2e
 
 .PHONY: bench

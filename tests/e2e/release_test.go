@@ -23,6 +23,7 @@ var releases = []release{
 	{version: "0.5.0", commit: "96332ad4833e18551866f258cbc41d1641e21b57"},
 	{version: "0.6.0", commit: "8cb9a988016a6771334bb2fe8927be9832e3d11c"},
 	{version: "0.7.0", commit: "10356dd3340da239d42282e1401904768a5d82dc"},
+	{version: "0.8.0", commit: "a7524fbd4234eafd506a2164771aaed2876d67c7"},
 }
 
 // first reports whether this is release 0.1.0, which has no declared databases and logins, and goes back

@@ -36,7 +36,7 @@ var (
 // moves, dies, and a secondary is fenced, with old and new instance managers side by side.
 // Since 0.3.0 the group has backups and a standby.
 //
-// make e2e-upgrade PART=/from_0.7.0 runs the upgrade from one release.
+// make e2e-upgrade PART=/from_0.8.0 runs the upgrade from one release.
 func TestUpgrade(t *testing.T) {
 	e := shared
 	if !e.local() {
