@@ -1448,10 +1448,8 @@ spec:
                       of a server with the same namespace and name. Restore: it restores
                       them, so the manifest that created a server also recovers it
                       after a disaster. Wait: it accepts no clients until this field
-                      is changed. StartEmpty: it starts empty. If the field is not
-                      set, it starts empty, and reports the earlier backups until
-                      a person confirms that they are not wanted. The field acts once,
-                      on empty volumes, and not if restoreFrom is set.'
+                      is changed. StartEmpty: it starts empty. The field acts once,
+                      on empty volumes, and not if restoreFrom is set. Default Wait.'
                     enum:
                     - Restore
                     - Wait
@@ -1919,9 +1917,10 @@ spec:
                 type: array
                 x-kubernetes-list-type: set
               image:
-                default: mcr.microsoft.com/mssql/server:2025-latest
+                default: mcr.microsoft.com/mssql/server:2025-CU11-ubuntu-24.04
                 description: Container image of SQL Server, as Microsoft publishes
-                  it.
+                  it. The default is stored when the resource is created, so an upgrade
+                  of the operator does not change it.
                 minLength: 1
                 type: string
               imagePullPolicy:
@@ -1968,7 +1967,7 @@ spec:
                   fallback:
                     description: 'Only for readOnlyListener: where readers go when
                       no secondary can serve them. Primary: to the primary. None:
-                      nowhere. Default None.'
+                      nowhere. Default Primary.'
                     enum:
                     - Primary
                     - None
@@ -2316,7 +2315,7 @@ spec:
                   fallback:
                     description: 'Only for readOnlyListener: where readers go when
                       no secondary can serve them. Primary: to the primary. None:
-                      nowhere. Default None.'
+                      nowhere. Default Primary.'
                     enum:
                     - Primary
                     - None
@@ -2726,7 +2725,7 @@ spec:
                     description: 'Who moves the primary to a newer major version of
                       SQL Server, which cannot be undone. Automatic: the operator.
                       Manual: the operator upgrades the secondaries and waits for
-                      kubectl mssql failover. Default Automatic.'
+                      kubectl mssql failover. Default Manual.'
                     enum:
                     - Automatic
                     - Manual
@@ -3880,6 +3879,11 @@ spec:
                       condition Configured says why.
                     format: int64
                     type: integer
+                  sourceEncrypted:
+                    description: True if the data volumes record that the server was
+                      recovered from encrypted backups. Unlike status.restore.sourceEncrypted,
+                      it returns when the resource is created again.
+                    type: boolean
                 type: object
               blocks:
                 description: What keeps the operator from acting now, at most 32.
@@ -4213,6 +4217,13 @@ spec:
               groupDatabases:
                 description: Which databases of the group are new.
                 properties:
+                  awaited:
+                    description: Databases of the spec that must accept writes before
+                      a new group is Ready for the first time.
+                    items:
+                      type: string
+                    type: array
+                    x-kubernetes-list-type: atomic
                   joining:
                     description: New databases that have not caught up on every connected
                       replica yet.
@@ -8217,10 +8228,8 @@ spec:
                       of a server with the same namespace and name. Restore: it restores
                       them, so the manifest that created a server also recovers it
                       after a disaster. Wait: it accepts no clients until this field
-                      is changed. StartEmpty: it starts empty. If the field is not
-                      set, it starts empty, and reports the earlier backups until
-                      a person confirms that they are not wanted. The field acts once,
-                      on empty volumes, and not if restoreFrom is set.'
+                      is changed. StartEmpty: it starts empty. The field acts once,
+                      on empty volumes, and not if restoreFrom is set. Default Wait.'
                     enum:
                     - Restore
                     - Wait
@@ -8630,9 +8639,10 @@ spec:
                 maxItems: 64
                 type: array
               image:
-                default: mcr.microsoft.com/mssql/server:2025-latest
+                default: mcr.microsoft.com/mssql/server:2025-CU11-ubuntu-24.04
                 description: Container image of SQL Server, as Microsoft publishes
-                  it.
+                  it. The default is stored when the resource is created, so an upgrade
+                  of the operator does not change it.
                 minLength: 1
                 type: string
               imagePullPolicy:
@@ -9305,7 +9315,7 @@ spec:
                   fallback:
                     description: 'Only for readOnlyListener: where readers go when
                       no secondary can serve them. Primary: to the primary. None:
-                      nowhere. Default None.'
+                      nowhere. Default Primary.'
                     enum:
                     - Primary
                     - None
@@ -10243,6 +10253,11 @@ spec:
                       condition Configured says why.
                     format: int64
                     type: integer
+                  sourceEncrypted:
+                    description: True if the data volumes record that the server was
+                      recovered from encrypted backups. Unlike status.restore.sourceEncrypted,
+                      it returns when the resource is created again.
+                    type: boolean
                 type: object
               certificates:
                 description: State of the certificates.
@@ -12135,6 +12150,12 @@ rules:
   verbs:
   - get
   - patch
+- apiGroups:
+  - ""
+  resources:
+  - persistentvolumes
+  verbs:
+  - list
 - apiGroups:
   - storage.k8s.io
   resources:

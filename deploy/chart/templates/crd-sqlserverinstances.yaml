@@ -1191,10 +1191,8 @@ spec:
                       of a server with the same namespace and name. Restore: it restores
                       them, so the manifest that created a server also recovers it
                       after a disaster. Wait: it accepts no clients until this field
-                      is changed. StartEmpty: it starts empty. If the field is not
-                      set, it starts empty, and reports the earlier backups until
-                      a person confirms that they are not wanted. The field acts once,
-                      on empty volumes, and not if restoreFrom is set.'
+                      is changed. StartEmpty: it starts empty. The field acts once,
+                      on empty volumes, and not if restoreFrom is set. Default Wait.'
                     enum:
                     - Restore
                     - Wait
@@ -1604,9 +1602,10 @@ spec:
                 maxItems: 64
                 type: array
               image:
-                default: mcr.microsoft.com/mssql/server:2025-latest
+                default: mcr.microsoft.com/mssql/server:2025-CU11-ubuntu-24.04
                 description: Container image of SQL Server, as Microsoft publishes
-                  it.
+                  it. The default is stored when the resource is created, so an upgrade
+                  of the operator does not change it.
                 minLength: 1
                 type: string
               imagePullPolicy:
@@ -2279,7 +2278,7 @@ spec:
                   fallback:
                     description: 'Only for readOnlyListener: where readers go when
                       no secondary can serve them. Primary: to the primary. None:
-                      nowhere. Default None.'
+                      nowhere. Default Primary.'
                     enum:
                     - Primary
                     - None
@@ -3217,6 +3216,11 @@ spec:
                       condition Configured says why.
                     format: int64
                     type: integer
+                  sourceEncrypted:
+                    description: True if the data volumes record that the server was
+                      recovered from encrypted backups. Unlike status.restore.sourceEncrypted,
+                      it returns when the resource is created again.
+                    type: boolean
                 type: object
               certificates:
                 description: State of the certificates.

@@ -1114,7 +1114,7 @@ spec:
                     maxLength: 128
                     type: string
                   ifArchiveExists:
-                    description: 'What a new server does if the store has backups of a server with the same namespace and name. Restore: it restores them, so the manifest that created a server also recovers it after a disaster. Wait: it accepts no clients until this field is changed. StartEmpty: it starts empty. If the field is not set, it starts empty, and reports the earlier backups until a person confirms that they are not wanted. The field acts once, on empty volumes, and not if restoreFrom is set.'
+                    description: 'What a new server does if the store has backups of a server with the same namespace and name. Restore: it restores them, so the manifest that created a server also recovers it after a disaster. Wait: it accepts no clients until this field is changed. StartEmpty: it starts empty. The field acts once, on empty volumes, and not if restoreFrom is set. Default Wait.'
                     enum:
                     - Restore
                     - Wait
@@ -1458,8 +1458,8 @@ spec:
                 maxItems: 64
                 type: array
               image:
-                default: mcr.microsoft.com/mssql/server:2025-latest
-                description: Container image of SQL Server, as Microsoft publishes it.
+                default: mcr.microsoft.com/mssql/server:2025-CU11-ubuntu-24.04
+                description: Container image of SQL Server, as Microsoft publishes it. The default is stored when the resource is created, so an upgrade of the operator does not change it.
                 minLength: 1
                 type: string
               imagePullPolicy:
@@ -2022,7 +2022,7 @@ spec:
                     - Local
                     type: string
                   fallback:
-                    description: 'Only for readOnlyListener: where readers go when no secondary can serve them. Primary: to the primary. None: nowhere. Default None.'
+                    description: 'Only for readOnlyListener: where readers go when no secondary can serve them. Primary: to the primary. None: nowhere. Default Primary.'
                     enum:
                     - Primary
                     - None
@@ -2805,6 +2805,9 @@ spec:
                     description: Generation whose spec.backup cannot be used. The condition Configured says why.
                     format: int64
                     type: integer
+                  sourceEncrypted:
+                    description: True if the data volumes record that the server was recovered from encrypted backups. Unlike status.restore.sourceEncrypted, it returns when the resource is created again.
+                    type: boolean
                 type: object
               certificates:
                 description: State of the certificates.
