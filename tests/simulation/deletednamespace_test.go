@@ -3,11 +3,11 @@
 package simulation
 
 import (
-	"strings"
 	"testing"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
@@ -38,9 +38,9 @@ func (s *apiSweep) deletedNamespaceStep() sweepStep {
 			s.creationStep().begin()
 			s.waitUpTo(time.Minute, func() string { return "at rest" })
 
-			shown := snapshotText(s.askPlugin())
-			if len(allObjects[*corev1.PersistentVolumeClaim](s.store)) > 0 ||
-				!strings.Contains(shown, v1alpha1.ReasonVolumesRetained) {
+			stalled := meta.FindStatusCondition(s.sweptResource().Status().Conditions, v1alpha1.ConditionStalled)
+			if stalled == nil || stalled.Reason != v1alpha1.ReasonVolumesRetained ||
+				len(allObjects[*corev1.PersistentVolumeClaim](s.store)) > 0 {
 				s.failRun("the server does not wait for its volumes")
 			}
 
@@ -56,7 +56,17 @@ func (s *apiSweep) deletedNamespaceStep() sweepStep {
 	}
 }
 
+// recreateNamespace empties the namespace twice, because a pass that has begun can still create objects.
 func (s *apiSweep) recreateNamespace() {
+	s.emptyNamespace()
+	s.withoutLock(func() { time.Sleep(30 * time.Second) }) // in virtual time
+	s.emptyNamespace()
+
+	clear(s.lastApplied)
+	s.store.putObject(&corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: namespace}})
+}
+
+func (s *apiSweep) emptyNamespace() {
 	for _, table := range s.store.tables {
 		for _, name := range sortedKeys(table.byName) {
 			stored := table.byName[name]
@@ -65,7 +75,4 @@ func (s *apiSweep) recreateNamespace() {
 			}
 		}
 	}
-
-	clear(s.lastApplied)
-	s.store.putObject(&corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: namespace}})
 }
