@@ -149,20 +149,6 @@ spec:
       for: 10m
       labels:
         severity: critical
-    - alert: MSSQLStartedEmpty
-      annotations:
-        command: kubectl mssql status -n {{ "{{" }} $labels.namespace }} {{ "{{" }} $labels.name }}
-        runbook_url: https://github.com/kubectl-mssql/kubectl-mssql/blob/main/docs/runbooks/MSSQLStartedEmpty.md
-        summary: '{{ "{{" }} $labels.namespace }}/{{ "{{" }} $labels.name }} runs without databases
-          that an earlier server of its name has backed up'
-      expr: (max without (container, endpoint, instance, job, pod, condition, reason,
-        group) (label_replace(kubectl_mssql_controller_group_condition{condition="StartedEmpty"},
-        "name", "$1", "group", "(.+)") or kubectl_mssql_controller_instance_condition{condition="StartedEmpty"})
-        == 1) unless on (namespace, name) max by (namespace, name) (kubectl_mssql_controller_hibernated)
-        == 1
-      for: 2m
-      labels:
-        severity: critical
     - alert: MSSQLStandbyBehind
       annotations:
         command: kubectl mssql status -n {{ "{{" }} $labels.namespace }} {{ "{{" }} $labels.name }}
