@@ -1276,7 +1276,7 @@ spec:
                     maxLength: 128
                     type: string
                   ifArchiveExists:
-                    description: 'What a new server does if the store has backups of a server with the same namespace and name. Restore: it restores them, so the manifest that created a server also recovers it after a disaster. Wait: it accepts no clients until this field is changed. StartEmpty: it starts empty. If the field is not set, it starts empty, and reports the earlier backups until a person confirms that they are not wanted. The field acts once, on empty volumes, and not if restoreFrom is set.'
+                    description: 'What a new server does if the store has backups of a server with the same namespace and name. Restore: it restores them, so the manifest that created a server also recovers it after a disaster. Wait: it accepts no clients until this field is changed. StartEmpty: it starts empty. The field acts once, on empty volumes, and not if restoreFrom is set. Default Wait.'
                     enum:
                     - Restore
                     - Wait
@@ -3568,6 +3568,12 @@ spec:
               groupDatabases:
                 description: Which databases of the group are new.
                 properties:
+                  awaited:
+                    description: Databases of the spec that must accept writes before a new group is Ready for the first time.
+                    items:
+                      type: string
+                    type: array
+                    x-kubernetes-list-type: atomic
                   joining:
                     description: New databases that have not caught up on every connected replica yet.
                     items:
