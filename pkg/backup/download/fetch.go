@@ -54,14 +54,23 @@ func (f *Folder) fetchFile(ctx context.Context, from store.Store, file File, pro
 		received += ".age"
 	}
 
-	if err := (transfer.Direct{Store: from}).Download(ctx, key, received, contentOf(file.Stored), progress); err != nil {
+	if err := (transfer.Direct{Store: from}).Download(
+		ctx,
+		key,
+		received,
+		contentOf(file.Stored),
+		progress,
+	); err != nil {
 		return err
 	}
 
 	if file.IsSealed {
 		if err := transfer.Unseal(ctx, received, staged, contentOf(file.File), f.Key...); err != nil {
 			// Without the journal, the next run fetches the file again.
-			return errors.Join(fmt.Errorf("cannot open %s: %w", key, err), os.RemoveAll(received+transfer.JournalSuffix))
+			return errors.Join(
+				fmt.Errorf("cannot open %s: %w", key, err),
+				os.RemoveAll(received+transfer.JournalSuffix),
+			)
 		}
 	}
 

@@ -101,9 +101,12 @@ func (o *options) showPlan(ctx context.Context, kube client.Reader) error {
 func (o *options) inheritEncryption() {
 	policy := o.settings.Backup
 
-	if server.CanInheritEncryption(&v1alpha1.ServerSpec{Edition: v1alpha1.Edition(o.settings.Edition), Backup: policy}) {
+	if server.CanInheritEncryption(
+		&v1alpha1.ServerSpec{Edition: v1alpha1.Edition(o.settings.Edition), Backup: policy},
+	) {
 		policy.Encryption = true
-	} else if policy.Managed() && !policy.IgnoreSourceEncryption {
+	} else if policy.Managed() &&
+		!policy.IgnoreSourceEncryption {
 		o.printWarning("the source encrypts its backups, and the edition %s cannot", o.settings.Edition)
 	}
 }

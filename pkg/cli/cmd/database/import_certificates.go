@@ -95,8 +95,13 @@ func (im *importer) checkSecretsAreKept(stored *v1alpha1.DatabaseImportFrom) err
 // began with another Secret or with none, its ID is reused.
 func (im *importer) uploadID(files []upload.Local) string {
 	idWith := func(secret string) string {
-		return upload.ID(files,
-			strings.Join([]string{im.Namespace, im.Name, im.from.Database, im.newName, secret}, "\x00")+im.from.StopAt())
+		return upload.ID(
+			files,
+			strings.Join(
+				[]string{im.Namespace, im.Name, im.from.Database, im.newName, secret},
+				"\x00",
+			)+im.from.StopAt(),
+		)
 	}
 
 	for i := range im.objects {
