@@ -19,7 +19,7 @@ func (v View) InheritsEncryption() bool {
 	return restore != nil && restore.SourceEncrypted && CanInheritEncryption(v.ServerSpec())
 }
 
-// CanInheritEncryption reports whether a server with this spec goes on encrypting after a recovery from encrypted
+// CanInheritEncryption reports whether a server with this spec keeps encrypting after a recovery from encrypted
 // backups.
 func CanInheritEncryption(spec *v1alpha1.ServerSpec) bool {
 	return spec.Backup.Managed() && !spec.Backup.IgnoreSourceEncryption && !ag.EditionOf(string(spec.Edition), "").Small
