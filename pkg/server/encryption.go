@@ -24,7 +24,7 @@ func (v View) HasEncryptedSource() bool {
 	return (restore != nil && restore.SourceEncrypted) || (backups != nil && backups.SourceEncrypted)
 }
 
-// CanInheritEncryption reports whether a server with this spec goes on encrypting after a recovery from encrypted
+// CanInheritEncryption reports whether a server with this spec keeps encrypting after a recovery from encrypted
 // backups.
 func CanInheritEncryption(spec *v1alpha1.ServerSpec) bool {
 	return spec.Backup.Managed() && !spec.Backup.IgnoreSourceEncryption && !ag.EditionOf(string(spec.Edition), "").Small
