@@ -82,6 +82,9 @@ func (r *Runner) reconcilePod(ctx context.Context, sc *scope.Scope, replica stri
 // create it, or let it be scheduled.
 func (r *Runner) carryOutPodPlan(ctx context.Context, sc *scope.Scope, replica string, facts workload.PodFacts) error {
 	plan := workload.PlanPod(facts)
+	if plan.Record != nil && facts.Pod != nil {
+		plan.Record.HasEncryptionSetting = desired.HasEncryptionSetting(facts.Pod)
+	}
 
 	// The data PVC records the replica's last pod. That record is updated before anything else happens.
 	if plan.Record != nil && (!sc.Paused || sc.Lifecycle.KeepsServersDown()) {

@@ -8,7 +8,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/desired"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/server/diagnosis"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/server/podstate"
@@ -179,7 +178,7 @@ func updatedRecord(f PodFacts) LastPod {
 
 	record := f.LastPod
 	if record.UID != pod.UID {
-		record = LastPod{UID: pod.UID, Unstarted: true, HasEncryptionSetting: desired.HasEncryptionSetting(pod)}
+		record = LastPod{UID: pod.UID, Unstarted: true}
 	}
 
 	record.Unstarted = record.Unstarted && !everStarted(pod)
