@@ -41,7 +41,7 @@ type copyState int
 const (
 	copiesUnknown copyState = iota // no primary has reported
 	copiesCurrent
-	copiesStale // a copy does not follow the primary, or cannot be opened
+	copiesStale // a copy does not follow the primary, or is damaged
 )
 
 // canServeReads reports whether the replica is a ready, readable secondary with current databases. Without a primary, a
@@ -100,10 +100,12 @@ func copyStateOf(seenByPrimary *ag.Remote, maxLagSeconds *int32) copyState {
 	return copiesCurrent
 }
 
-// hasDamagedCopy reports whether a replica has a database that SQL Server has failed to start. The primary may still
-// report that copy as synchronized.
+// hasDamagedCopy reports whether a replica has a database with damaged pages, or one that SQL Server has failed to
+// start. The primary may still report that copy as synchronized.
 func hasDamagedCopy(observed *ag.Replica) bool {
-	return slices.ContainsFunc(observed.Local.Databases, func(db ag.Database) bool {
+	hasNotStarted := slices.ContainsFunc(observed.Local.Databases, func(db ag.Database) bool {
 		return db.State == ag.DatabaseSuspect || observed.IsPendingWhileConnected(db)
 	})
+
+	return hasNotStarted || len(observed.DatabasesWithDamagedPages()) > 0
 }

@@ -117,6 +117,22 @@ func TestASecondaryWithADamagedCopyGetsNoReaders(t *testing.T) {
 	}
 }
 
+func TestASecondaryWithDamagedPagesGetsNoReaders(t *testing.T) {
+	t.Parallel()
+	g := newReadingGroup()
+	m := &Memory{}
+	now := time.Date(2026, 4, 5, 6, 7, 8, 0, time.UTC)
+	g.lead(m, now)
+
+	secondary := &g.snap.Replicas[1]
+	secondary.Local.Databases = []ag.Database{{Name: "orders", State: ag.DatabaseOnline}}
+	secondary.Manager.DamagedDatabases = []ag.DamagedDatabase{{Name: "orders"}}
+
+	if got := g.lead(m, now); got != "-shop-1" {
+		t.Errorf("the labels change by %q", got)
+	}
+}
+
 func TestServicesSelectByTheLabelOnceThePodsHaveHadItForAWhile(t *testing.T) {
 	t.Parallel()
 	g := newReadingGroup()
