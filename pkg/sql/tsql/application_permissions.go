@@ -43,19 +43,22 @@ WHERE s.name = `+Literal(schema))
 
 // GrantToUser gives the user a permission. It replaces the user's DENY of the same permission.
 func GrantToUser(permission ag.UserPermission, user string) UserStep {
-	return UserStep{"GRANT " + permissionClause(permission) + " TO " + Ident(user)}
+	return UserStep{"GRANT " + permissionClause(permission, ag.DeclarablePermissions) + " TO " + Ident(user)}
 }
 
 // RevokeFromUser removes the user's GRANT or DENY of a permission.
 func RevokeFromUser(permission ag.UserPermission, user string) UserStep {
-	return UserStep{"REVOKE " + permissionClause(permission) + " FROM " + Ident(user)}
+	// A denial of these two also overrides the declared roles.
+	revocable := append([]string{"CONTROL", "CONNECT"}, ag.DeclarablePermissions...)
+
+	return UserStep{"REVOKE " + permissionClause(permission, revocable) + " FROM " + Ident(user)}
 }
 
 // permissionClause returns a permission with its ON clause. The name of a permission is a keyword, which cannot be
-// quoted. One that cannot be declared becomes a string, so that SQL Server refuses the batch.
-func permissionClause(permission ag.UserPermission) string {
+// quoted. One that is not allowed becomes a string, so that SQL Server refuses the batch.
+func permissionClause(permission ag.UserPermission, allowed []string) string {
 	name := permission.Name
-	if !slices.Contains(ag.DeclarablePermissions, name) && name != "CONTROL" && name != "CONNECT" {
+	if !slices.Contains(allowed, name) {
 		name = Literal(name)
 	}
 
