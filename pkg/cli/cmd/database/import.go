@@ -59,7 +59,8 @@ suggest older backups or other databases are counted and not read, unless you ad
 database's last backup are read, unless you add --trust-names.
 
 SQL Server may need whole files to read their headers, so a dry run may send them. After Ctrl-C or a broken connection, the same command continues where it stopped.
-The files of backup download --at are restored up to that moment. With --follow the database stays RESTORING and takes each new backup in the source, until database cutover.`,
+The files of a backup download are restored up to its moment.
+With --follow the database stays RESTORING and takes each new backup in the source, until database cutover.`,
 		Example: fmt.Sprintf(`  %[1]s database import demo ./Sales.bak
 
   # One database of a folder with full, differential and log backups, under another name

@@ -18,7 +18,7 @@ import (
 // FindRetained records the PersistentVolumes that belong to the server's missing PVCs. It keeps a new server from
 // starting on empty volumes while a deleted namespace has left any with data.
 //
-// The operator never frees a volume itself, because the new namespace may belong to somebody else.
+// The operator never frees a volume itself, because the new namespace may belong to another team.
 func (r *Reconciler) FindRetained(ctx context.Context, sc *scope.Scope) error {
 	hasStarted := scope.HasStarted(sc.Server)
 
