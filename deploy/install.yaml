@@ -4989,8 +4989,8 @@ spec:
                       type: string
                     reason:
                       description: 'Why it is not on every replica: OnPrimaryOnly,
-                        Removed, Joining or CopyInTheWay. For a database that the
-                        primary does not have: Stranded, Dropped or HistoryUnknown.
+                        Recreated, Removed, Joining or CopyInTheWay. For a database
+                        that the primary does not have: Stranded, Dropped or HistoryUnknown.
                         For either: InitFailed.'
                       type: string
                     replicas:

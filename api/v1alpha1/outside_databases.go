@@ -5,6 +5,10 @@ import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 // ReasonStranded is the reason of an [OutsideDatabase] that is on secondaries only, outside the group.
 const ReasonStranded = "Stranded"
 
+// ReasonRecreated is the reason of an [OutsideDatabase] that a change of the primary has left behind, and whose name a
+// new database on the primary has taken.
+const ReasonRecreated = "Recreated"
+
 // AnnotationEvictionsHeld on the PodDisruptionBudget of a group says why the operator allows no eviction
 // now, and for how long.
 const AnnotationEvictionsHeld = Group + "/evictions-held"

@@ -309,8 +309,8 @@ type FindingStatus struct {
 type OutsideDatabase struct {
 	// Name of the database.
 	Name string `json:"name"`
-	// Why it is not on every replica: OnPrimaryOnly, Removed, Joining or CopyInTheWay. For a database that the primary
-	// does not have: Stranded, Dropped or HistoryUnknown. For either: InitFailed.
+	// Why it is not on every replica: OnPrimaryOnly, Recreated, Removed, Joining or CopyInTheWay. For a database that
+	// the primary does not have: Stranded, Dropped or HistoryUnknown. For either: InitFailed.
 	Reason string `json:"reason"`
 	// What keeps its copy from a replica, and what to do about it.
 	Message string `json:"message,omitempty"`

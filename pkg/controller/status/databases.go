@@ -56,6 +56,11 @@ func outsideDatabases(f GroupFacts) (outside []v1alpha1.OutsideDatabase, total i
 			addReplicasWithDatabase(&entry, primary.Name, onSecondaries)
 		}
 
+		hasRival := db.State == ag.DatabaseOnline && !onSecondaries.areLeftovers(db.Name)
+		if entry.Reason == v1alpha1.ReasonOnPrimaryOnly && hasRival && wasLeftBehind(f, db.Name, primary.Name) {
+			entry.Reason = v1alpha1.ReasonRecreated
+		}
+
 		outside = append(outside, entry)
 	}
 
@@ -70,6 +75,20 @@ func outsideDatabases(f GroupFacts) (outside []v1alpha1.OutsideDatabase, total i
 	}
 
 	return outside, total, true
+}
+
+// wasLeftBehind reports whether the stored status shows that only other replicas had a database before the primary got
+// one of its name. Databases that each server has always had for itself never qualify.
+func wasLeftBehind(f GroupFacts, database, primary string) bool {
+	return slices.ContainsFunc(f.Group.Status.OutsideDatabases, func(stored v1alpha1.OutsideDatabase) bool {
+		if !strings.EqualFold(stored.Name, database) || len(stored.Replicas) == 0 {
+			return false
+		}
+
+		staysRecreated := stored.Reason == v1alpha1.ReasonRecreated && stored.Replicas[0] == primary
+
+		return staysRecreated || !slices.Contains(stored.Replicas, primary)
+	})
 }
 
 // defaultJoin returns status.defaultJoin, which is set once. A group that exists before that keeps its present
@@ -283,6 +302,11 @@ type outsideKind struct {
 // outsideKinds returns the kinds of databases outside the group, the most urgent first.
 func outsideKinds(primary string) []outsideKind {
 	return []outsideKind{
+		{
+			reason:           v1alpha1.ReasonRecreated,
+			text:             " new on " + primary + ", without the data that a failover has left behind: ",
+			missingOnPrimary: true,
+		},
 		{reason: v1alpha1.ReasonStranded, text: " not on the primary " + primary + ": ", missingOnPrimary: true},
 		{reason: v1alpha1.ReasonDropped, text: " declared, but dropped or left behind: ", missingOnPrimary: true},
 		{

@@ -56,6 +56,35 @@ func TestDatabasesJoined_AStrandedDatabaseStaysAProblemUntilItIsGone(t *testing.
 	wantJoined(t, f, "after it was dropped", v1alpha1.ReasonAsExpected, "")
 }
 
+func TestDatabasesJoined_ANewDatabaseDoesNotHideTheStrandedOneOfItsName(t *testing.T) {
+	t.Parallel()
+	f := healthyGroupFacts()
+	old, next := &f.Report.Snapshot.Replicas[0], &f.Report.Snapshot.Replicas[1]
+	crm, own := ag.UserDatabase{Name: "crm", State: ag.DatabaseOnline}, ag.UserDatabase{Name: "own"}
+	own.State = ag.DatabaseOnline
+	old.Local.UserDatabases, next.Local.UserDatabases = []ag.UserDatabase{own, crm}, []ag.UserDatabase{own}
+	wantJoined(t, f, "before the failover", v1alpha1.ReasonOnPrimaryOnly, "crm")
+
+	f.Report.Authority.Holder.Replica = next.Name
+	old.Local.Role, next.Local.Role = ag.RoleSecondary, ag.RolePrimary
+	next.Local.UserDatabases = []ag.UserDatabase{own, crm}
+
+	for _, when := range []string{"once it is created again", "in the next pass"} {
+		wantJoined(t, f, when, v1alpha1.ReasonRecreated, "1 of 2 databases is new on shop-1")
+	}
+
+	f.Group.Status = statusOf(f)
+
+	causes := diagnosis.Of(server.Of(f.Group)).Causes
+	if len(causes) == 0 || causes[0].Impact == diagnosis.NoImpact ||
+		!strings.Contains(causes[0].Steps[0].Command, "crm") {
+		t.Errorf("the diagnosis has %+v", causes)
+	}
+
+	old.Local.UserDatabases = []ag.UserDatabase{own}
+	wantJoined(t, f, "after the old one was dropped", v1alpha1.ReasonOnPrimaryOnly, "crm")
+}
+
 func TestDatabasesJoined_NamesTheCopiesThatADroppedDatabaseLeaves(t *testing.T) {
 	t.Parallel()
 	f := healthyGroupFacts()

@@ -4287,7 +4287,7 @@ spec:
                       description: Name of the database.
                       type: string
                     reason:
-                      description: 'Why it is not on every replica: OnPrimaryOnly, Removed, Joining or CopyInTheWay. For a database that the primary does not have: Stranded, Dropped or HistoryUnknown. For either: InitFailed.'
+                      description: 'Why it is not on every replica: OnPrimaryOnly, Recreated, Removed, Joining or CopyInTheWay. For a database that the primary does not have: Stranded, Dropped or HistoryUnknown. For either: InitFailed.'
                       type: string
                     replicas:
                       description: Replicas that have a database of this name outside the group. One that does not respond stays listed.

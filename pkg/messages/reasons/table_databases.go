@@ -124,5 +124,22 @@ func databaseEntries() []Entry {
 				EndedBy: v1alpha1.WaitsForRepair,
 			},
 		},
+		{
+			Code:  "MSSQL3045",
+			Name:  "Recreated",
+			Title: "A database was created again without its data",
+			Summary: "A database was not in the group when another replica became the primary, and stayed on the old " +
+				"one. The primary now has a new database of that name, which an application may have created. " +
+				"Applications do not find their earlier data there.",
+			Steps: []Step{
+				do("Stop the applications, and rename the new database. The status then shows the way back to the "+
+					"old one", plugin("sql", atServer, "-Q", "ALTER DATABASE "+atIdentifier+" MODIFY NAME = [NEW_NAME]")),
+				do("If each server is to have its own, add its name to spec.ignoredDatabases",
+					kubectl("edit", atKind, atServer)),
+			},
+			Look:    []string{"kubectl mssql database list NAME"},
+			Do:      []string{"If you do not need the earlier data, run DROP DATABASE on the replica in the message."},
+			Meaning: Meaning{Impact: Impaired, EndedBy: v1alpha1.WaitsForUser},
+		},
 	}
 }

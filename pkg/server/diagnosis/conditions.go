@@ -155,6 +155,8 @@ func (s conditionSource) impactOf(view server.View, finding Finding) Impact {
 	switch {
 	case finding.Reason == v1alpha1.ReasonMasterKeyMayNotOpen:
 		return DatabaseDown
+	case finding.Reason == v1alpha1.ReasonRecreated:
+		return Impaired
 	case isConfiguration && finding.Reason == v1alpha1.ReasonVolumeLost && view.Instance != nil:
 		return Impaired
 	case cannotWake, refusal != nil && refusal.Type == s.condition:

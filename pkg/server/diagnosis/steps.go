@@ -197,6 +197,11 @@ func stepsForOutsideDatabases(view server.View) (steps []advice.Step) {
 	for _, database := range view.Group.Status.OutsideDatabases {
 		switch database.Reason {
 		case v1alpha1.ReasonJoining, v1alpha1.ReasonCopyInTheWay, v1alpha1.ReasonStranded:
+		case v1alpha1.ReasonRecreated:
+			places := placesOf(view)
+			places.Database = database.Name
+
+			return reasons.Of(database.Reason).StepsAt(places)
 		case v1alpha1.ReasonInitFailed:
 			steps = append(steps, advice.Do("Run its init scripts again", commandsFor(view).InitAgain(database.Name)))
 		default:
