@@ -277,7 +277,11 @@ func (x texts) objects(t *testing.T, sc *scope.Scope, live bool) {
 		t.Fatal(err)
 	}
 
-	x.add(t, "settings that managers read again", []any{settings.ServerObjects, settings.Backup})
+	x.add(
+		t,
+		"settings that managers read again",
+		[]any{settings.ServerObjects, settings.Backup, settings.HealthCheckOff},
+	)
 	x.add(t, "options of sp_configure", settings.ServerSettings)
 
 	if live {

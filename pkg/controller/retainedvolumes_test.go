@@ -40,6 +40,7 @@ func (r *agingReader) List(ctx context.Context, list client.ObjectList, opts ...
 	}
 
 	err := errors.Join(r.listErr, r.Reader.List(ctx, list, opts...))
+
 	for i := range volumes.Items {
 		if volume := &volumes.Items[i]; strings.HasPrefix(volume.Name, "old") {
 			volume.CreationTimestamp.Time = volume.CreationTimestamp.Add(-time.Hour)

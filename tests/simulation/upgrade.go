@@ -184,8 +184,12 @@ func (u *upgrade) advanceRollout(report agops.Report) {
 		u.writeStatusVersion(primary.Local.Version)
 	}
 
+	// No simulated person confirms the switchover to the newer version.
+	group := *u.cluster.api.group
+	group.Spec.Rollout = &v1alpha1.RolloutSpec{MajorVersion: v1alpha1.MajorVersionAutomatic}
+
 	versions := images.Upgrade{
-		Group:               u.cluster.api.group,
+		Group:               &group,
 		Image:               v1alpha1.ImageStatus{Accepted: strconv.Itoa(u.newMajor), Version: versionOf(u.newMajor)},
 		Images:              map[string]string{},
 		Snapshot:            report.Snapshot,

@@ -47,7 +47,7 @@ func (w *world) slowData() {
 func (w *world) healed() {
 	w.t.Helper()
 	w.caughtUp(2 * time.Minute)
-	time.Sleep(15 * time.Minute)
+	time.Sleep(15*time.Minute + 10*time.Second) // The write below must not fall on the instant of a log backup.
 
 	if p := w.primary().summary().Problems; len(p) != 1 || p[0].Reason != "ObjectsLost" {
 		w.t.Fatalf("%+v", p)

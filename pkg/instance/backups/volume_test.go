@@ -92,10 +92,21 @@ func (m memorySpool) List(folder string) (files []spool.File, _ error) {
 	return files, nil
 }
 
-// slowMover uploads at uploadRate, and starts over after a failure. It cannot seal.
+// slowMover uploads at uploadRate, and starts over after a failure. Its seal is a plain copy.
 type slowMover struct {
 	spool.Mover
 	n *node
+}
+
+func (m slowMover) Seal(_ context.Context, file, sealedFile, recipient string) (chain.Sealed, error) {
+	content, err := m.n.files.ReadFile(file)
+	if err != nil {
+		return chain.Sealed{}, err
+	}
+
+	sealed := chain.Sealed{Recipient: recipient, Bytes: engine.Length(content), SHA256: "copied"}
+
+	return sealed, m.n.files.WriteFile(sealedFile, content)
 }
 
 func (m slowMover) Upload(ctx context.Context, file, key string, progress store.Progress) (chain.File, error) {

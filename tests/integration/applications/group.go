@@ -30,7 +30,7 @@ func StartGroup(t *testing.T) (*clitest.API, []connstr.Target) {
 
 	a := clitest.Start(t)
 	g := &v1alpha1.SQLServerAvailabilityGroup{ObjectMeta: metav1.ObjectMeta{Namespace: "data", Name: "demo"}}
-	g.Spec.Replicas = make([]v1alpha1.AGReplicaSpec, 2)
+	g.Spec.Replicas = []v1alpha1.AGReplicaSpec{{ReadableSecondary: true}, {ReadableSecondary: true}}
 	g.Status.PrimaryReplica = "demo-0"
 	l := &v1alpha1.SQLServerLogin{ObjectMeta: metav1.ObjectMeta{Namespace: "data", Name: "web"}}
 	l.Spec = v1alpha1.SQLServerLoginSpec{ServerRef: v1alpha1.ServerReference{Name: "demo"}, Name: Web.Name}

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 	"net"
+	"slices"
 	"strconv"
 	"sync"
 	"time"
@@ -148,6 +149,7 @@ func (c *Conn) negotiateConnection(ctx context.Context) error {
 	}
 
 	wrapped.done = true
+
 	if answer == encryptOff {
 		return c.decryptOnePacket(tlsConn)
 	}
@@ -170,7 +172,7 @@ func (c *Conn) decryptOnePacket(tlsConn io.Reader) error {
 		return fmt.Errorf("read LOGIN7: %w", err)
 	}
 
-	c.stream = &prefixConn{Conn: c.stream, prefix: append(header, body...)}
+	c.stream = &prefixConn{Conn: c.stream, prefix: slices.Concat(header, body)}
 
 	return nil
 }

@@ -18,6 +18,7 @@ func TestYesIsEnoughForAnUpgradeThatTheOperatorWouldMakeItself(t *testing.T) {
 	t.Parallel()
 	a := clitest.Start(t)
 	a.Add(t, verbtest.Sales(func(g *v1alpha1.SQLServerAvailabilityGroup) {
+		g.Spec.Rollout = &v1alpha1.RolloutSpec{MajorVersion: v1alpha1.MajorVersionAutomatic}
 		g.Status.Version, g.Status.ReplicaStatuses[2].Version = "16.0.4165.4", "17.0.1000.7"
 	}))
 	a.React(func(_ string, u *unstructured.Unstructured) {

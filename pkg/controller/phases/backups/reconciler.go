@@ -20,9 +20,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/infra/kube"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/infra/tasks"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
 )
 
 // inputsRecheck is how often a user's Secret and ConfigMap are read again, unless the group is idle. They are not

@@ -28,6 +28,7 @@ func newEncryptedServer(t *testing.T, encryptsBackups bool) *encryptedServer {
 
 	s := &encryptedServer{SQLServerInstance: &v1alpha1.SQLServerInstance{}}
 	s.Spec.Encryption = &v1alpha1.EncryptionSpec{Databases: []string{"orders"}}
+	s.Status.Version = "16.0.4165.4" // It has opened, and so does not search its store.
 
 	if encryptsBackups {
 		s.encryptBackups(t)

@@ -38,7 +38,7 @@ func TestUpgrade_WhichPodIsNext(t *testing.T) {
 			next:   "db-1",
 			waits:  "",
 		},
-		"Automatic": {image: v2025, runs: []string{v2022, v2025, v2025}, change: automatic, next: "db-0", waits: ""},
+		"Automatic":  {image: v2025, runs: []string{v2022, v2025, v2025}, change: automatic, next: "db-0", waits: ""},
 		"by default": {image: v2025, runs: []string{v2022, v2025, v2025}, waits: "kubectl mssql failover db -n prod"},
 		"Manual": {
 			image:  v2025,

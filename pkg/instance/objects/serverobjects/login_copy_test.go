@@ -383,7 +383,7 @@ func (g *loginGroup) searchFor(hash string) {
 func TestLogins_DroppedByAPersonAreDroppedEverywhere(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		g := startLoginGroup(t)
+		g := startGroupWithJobMode(t, objectsync.Report)
 		g.run(2, "CREATE LOGIN [local] WITH PASSWORD = N'Local;Passw0rd'")
 		g.run(0, "CREATE LOGIN [web] WITH PASSWORD = N'First;Passw0rd'",
 			"EXEC msdb.dbo.sp_add_job @job_name = N'nightly'")
