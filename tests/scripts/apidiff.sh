@@ -9,6 +9,9 @@ release=${1:-$(awk -F ' *[|] *' '$3 ~ /^[0-9.]+$/ { commit = $4 } END { print co
 # Of pkg/backup, only the types that api/v1alpha1 exposes are promised, with their fields, methods and constants.
 exposed='Azure|Keep|Location|Mode[[:alnum:]]*|Policy|S3|Sleeps?'
 
+# The changelog names these removals.
+removed='backup.Policy.GivenUpArchive'
+
 if ! git cat-file -e "$release^{commit}" 2>/dev/null; then
   echo "error: commit $release is not in this clone; get the whole history with git fetch --unshallow" >&2
   exit 1
@@ -27,6 +30,7 @@ breaks_in() {
 }
 
 breaks=$(breaks_in ./api/v1alpha1 && breaks_in ./pkg/backup | sed -En "s/^- ([(*]*($exposed)[).:])/- backup.\1/p")
+breaks=$(sed -E "/^- ($removed): removed$/d" <<<"$breaks")
 if [ -n "$breaks" ]; then
   printf 'error: these changes break Go programs that use api/v1alpha1 of %s:\n%s\n' "$release" "$breaks" >&2
   echo "hint:  keep the old name beside the new one; a struct stays comparable if a new list is behind a pointer" >&2
