@@ -75,7 +75,9 @@ func TestDatabasesJoined_ANewDatabaseDoesNotHideTheStrandedOneOfItsName(t *testi
 
 	f.Group.Status = statusOf(f)
 
-	causes := diagnosis.Of(server.Of(f.Group)).Causes
+	causes := slices.DeleteFunc(diagnosis.Of(server.Of(f.Group)).Causes, func(cause diagnosis.Cause) bool {
+		return cause.Reason() != v1alpha1.ReasonRecreated
+	})
 	if len(causes) == 0 || causes[0].Impact == diagnosis.NoImpact ||
 		!strings.Contains(causes[0].Steps[0].Command, "crm") {
 		t.Errorf("the diagnosis has %+v", causes)
