@@ -59,12 +59,13 @@ type Objects struct {
 }
 
 // SetOwner records which resource the stored logins, jobs and messages belong to. If they were another resource's, as
-// when a volume is reused, it clears them.
+// when a volume is reused, it clears them. It keeps the jobs that wait for a promotion, because nothing else tells them
+// from those that a person has disabled.
 func (o *Objects) SetOwner(uid string) {
 	if o.Group != uid {
 		o.Group = uid
 		o.Logins = objectsync.Record{}
-		o.Jobs = objectsync.Record{}
+		o.Jobs = objectsync.Record{JobsToEnable: o.Jobs.JobsToEnable, WasSecondary: o.Jobs.WasSecondary}
 		o.Messages = objectsync.Record{}
 		o.Capture = objectsync.Capture{}
 	}

@@ -79,12 +79,10 @@ func (jc *jobCopier) withOwnJobs(record objectsync.Record, localJobs []ag.Job) o
 	return objectsync.WithOwnJobs(record, localJobs, isDefault)
 }
 
-// jobRecords returns the stored records of jobs and messages, or empty ones if they belong to another resource.
+// jobRecords returns the stored records of jobs and messages, as far as they hold for this resource.
 func (jc *jobCopier) jobRecords() (jobs, messages objectsync.Record) {
 	o := jc.Objects.Get()
-	if o.Group != jc.Config.UID {
-		return jobs, messages
-	}
+	o.SetOwner(jc.Config.UID)
 
 	return o.Jobs, o.Messages
 }

@@ -8,6 +8,7 @@ import (
 	"testing"
 	"testing/synctest"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objectsync"
 )
 
@@ -69,6 +70,28 @@ func TestJobs_FollowThePrimaryByDefault(t *testing.T) {
 		g.wantEnabled("at first", "nightly", "", "")
 		g.move(0, 1)
 		g.wantEnabled("after a switchover", "", "nightly", "")
+	})
+}
+
+// The primary of a deleted group may hand over or disable its jobs as it stops, and any replica can be the next one.
+func TestJobs_RunAgainAfterTheResourceIsCreatedAgain(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		g := startGroupWithJobMode(t, "")
+		g.spreadJobs()
+		g.addJob("nightly", 0)
+		g.wantEnabled("at first", "nightly", "", "")
+
+		for i, m := range g.managers {
+			if err := m.Objects.Update(func(o *volume.Objects) { o.Group = "deleted" }); err != nil {
+				t.Fatal(err)
+			}
+
+			g.restart(i)
+		}
+
+		g.move(0, 1)
+		g.wantEnabled("under the new resource", "", "nightly", "")
 	})
 }
 
