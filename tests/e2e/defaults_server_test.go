@@ -5,7 +5,7 @@ import (
 	"database/sql"
 	"encoding/json"
 	"fmt"
-	"net"
+	"net/netip"
 	"net/url"
 	"os"
 	"path/filepath"
@@ -180,7 +180,7 @@ func (s *smallest) writeService() string {
 		return "shop-rw"
 	}
 
-	return "shop"
+	return "shop-client"
 }
 
 func (s *smallest) primary(t *testing.T) string {
@@ -208,10 +208,15 @@ func (s *smallest) askThrough(ctx context.Context, name, encrypt string, who acc
 		return "", err
 	}
 
+	ip, err := netip.ParseAddr(service.Spec.ClusterIP)
+	if err != nil {
+		return "", err
+	}
+
 	address := url.URL{
 		Scheme: "sqlserver",
 		User:   url.UserPassword(who.user, who.password),
-		Host:   net.JoinHostPort(service.Spec.ClusterIP, strconv.Itoa(v1alpha1.PortTDS)),
+		Host:   netip.AddrPortFrom(ip, v1alpha1.PortTDS).String(),
 		RawQuery: url.Values{
 			"database":              {who.database},
 			"encrypt":               {encrypt},

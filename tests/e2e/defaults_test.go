@@ -165,7 +165,7 @@ func (l *ordinaryLife) applyAgain(t *testing.T) {
 	l.withManifests(t, "apply")
 }
 
-// loseNamespace also loses the generated Secrets, so the clients need new copies.
+// loseNamespace also loses the generated Secrets. The clients need the new ca.crt, and keep their passwords.
 func (l *ordinaryLife) loseNamespace(t *testing.T) {
 	l.deleteNamespace(t)
 	l.applyAgain(t)
@@ -176,7 +176,12 @@ func (l *ordinaryLife) loseNamespace(t *testing.T) {
 
 	l.waitReady(t, l.resource())
 	l.copyAuthority(t)
-	l.copyPassword(t)
+
+	// The operator takes over no login whose password it does not know.
+	l.kubectl(t, "wait", "secret/web-password", "--for=create", "--timeout=2m")
+	l.kubectl(t, "patch", "secret/web-password", "--type=merge",
+		"-p", fmt.Sprintf(`{"stringData":{"password":%q}}`, l.web.password))
+	l.waitReady(t, "sqllogin/web")
 	l.verify(t)
 }
 
