@@ -53,7 +53,7 @@ var badReasons = map[string]string{
 		"VolumesRetained",
 	"Configured=True": "InvisibleCharacter",
 	"DatabasesJoined=False": "OnPrimaryOnly JoinNeedsConsent CopyInTheWay Removed Dropped HistoryUnknown " +
-		"OnAnotherReplica Stranded InitFailed",
+		"OnAnotherReplica Stranded Recreated InitFailed",
 	"DatabasesReady=False":    "DatabasesMissing SeedingFailed InUse NoSpace",
 	"DefinitionOutdated=True": "DefinitionOutdated",
 	"Degraded=True":           "NoPrimary ReplicasMissing ReplicasBehind VolumeFull Starting",
