@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"maps"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -38,6 +39,22 @@ func (im *importer) checkDownloads(ctx context.Context) error {
 	return nil
 }
 
+// refuseUnreadableRecord is for a folder without a valid record. It returns an error if the folder has the script and
+// the record of a download, because the moment of that download is then unknown.
+func refuseUnreadableRecord(folder string) error {
+	has := func(name string) bool {
+		_, err := os.Stat(filepath.Join(folder, name))
+		return err == nil
+	}
+	if !has(download.RecordName) || !has(download.ScriptName) {
+		return nil
+	}
+
+	return exit.Errorf(exit.Refused,
+		"run backup download again into a new folder; to import all commits of these files, delete that file",
+		"cannot read %s, which says at which moment the import must stop", filepath.Join(folder, download.RecordName))
+}
+
 // findDownloadToMoment returns the download to which the files belong, if it is for a moment inside one of them, and
 // otherwise nil. It goes by the files, so that it does not matter whether they or their folder were named. It refuses
 // other files beside them, for which that moment was not chosen.
@@ -51,6 +68,10 @@ func findDownloadToMoment(files []upload.Local) (*download.Download, error) {
 	for _, path := range slices.Sorted(maps.Keys(byFolder)) {
 		folder, err := download.OpenFolder(path)
 		if err != nil || folder.Recorded == nil {
+			if err := refuseUnreadableRecord(path); err != nil {
+				return nil, err
+			}
+
 			continue
 		}
 

@@ -59,6 +59,17 @@ func TestImport_OfADownload_StopsAtItsMoment(t *testing.T) {
 	}
 }
 
+func TestImport_OfADownload_RefusesADamagedRecord(t *testing.T) {
+	t.Parallel()
+
+	folder, _ := downloadToMoment(t)
+	if err := os.Truncate(filepath.Join(folder.Path, download.RecordName), 10); err != nil {
+		t.Fatal(err)
+	}
+
+	newUploadFixture(t, goodPlan).wants(exit.Refused, []string{"import", folder.Path}, download.RecordName)
+}
+
 func TestImport_OfADownload_RefusesAPart(t *testing.T) {
 	t.Parallel()
 
