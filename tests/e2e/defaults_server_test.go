@@ -17,6 +17,7 @@ import (
 
 	driver "github.com/microsoft/go-mssqldb"
 	corev1 "k8s.io/api/core/v1"
+	discoveryv1 "k8s.io/api/discovery/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
@@ -326,8 +327,15 @@ func (s *smallest) waitClosedFor(t *testing.T, reasons ...string) (commands []st
 	})
 	s.plugin(t, "status", "shop") // for the log
 
-	if _, err := s.askThrough(t.Context(), s.writeService(), "false", s.sa(t, "master"), "SELECT 1"); err == nil {
-		t.Fatal("a client has logged in to a server without its data")
+	// A login would prove nothing, because it also fails for the new certificate authority.
+	var endpoints discoveryv1.EndpointSliceList
+	if err := s.e.client.List(t.Context(), &endpoints, client.InNamespace(s.e.namespace),
+		client.MatchingLabels{discoveryv1.LabelServiceName: s.writeService()}); err != nil {
+		t.Fatal(err)
+	}
+
+	if pods := readyEndpoints(endpoints.Items); len(pods) > 0 {
+		t.Fatalf("clients are routed to %v, without the data", pods)
 	}
 
 	return commands

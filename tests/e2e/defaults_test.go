@@ -1,6 +1,7 @@
 package e2e
 
 import (
+	"errors"
 	"fmt"
 	"path/filepath"
 	"slices"
@@ -10,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	driver "github.com/microsoft/go-mssqldb"
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -132,8 +134,11 @@ func (l *ordinaryLife) removeRole(t *testing.T) {
 	l.kubectl(t, "wait", "sqllogin/web", "--for=jsonpath={.status.observedGeneration}=2")
 	l.waitReady(t, "sqllogin/web")
 
-	if _, err := l.ask(t.Context(), l.web, "INSERT dbo.kept VALUES (0); SELECT 1"); err == nil {
-		t.Fatal("the login still writes")
+	const msgPermissionDenied = 229
+
+	_, err := l.ask(t.Context(), l.web, "INSERT dbo.kept VALUES (0); SELECT 1")
+	if refusal, _ := errors.AsType[driver.Error](err); refusal.Number != msgPermissionDenied {
+		t.Fatalf("the login's write is not denied: %v", err)
 	}
 
 	l.values["ROLES"] = all
