@@ -179,7 +179,7 @@ e2e-options: cluster-deps image ## Contained groups, server settings, preferred 
 e2e-features: cluster-deps image ## Ten pairs of features, such as TDE in a contained group and a standby through a replacement (about six minutes)
 e2e-platform: cluster-deps build image ## Deletion protection, hibernation, other and copied volumes, sidecars, long names, NetworkPolicies and another namespace under a writing client, and the Helm chart (about thirty minutes; PART=_Helm runs one)
 e2e-gitops: cluster-deps build image ## Rebuilds from Git, their waits, a wrong image and a prune, synced with Flux's library (about twenty minutes; PART=Group runs one)
-e2e-defaults: deps build image ## The smallest manifests through a prune, a deleted namespace, a crash, a freeze, a newer version and lost volumes (about twenty-five minutes; PART=/instance runs two)
+e2e-defaults: deps build image ## The smallest manifests through a prune, a deleted namespace, a crash, a freeze, a newer version and lost volumes (PART=/instance runs two of the four cases)
 e2e-import: cluster-deps image ## Imports from files and stores, cutovers, a standby and first scripts (about twenty minutes; PART=Upload runs one)
 e2e-see: test-deps build image ## Metrics, alerts and Grafana's queries in a real Prometheus, and the dashboard in a browser (about fifteen minutes; PART=Prometheus runs one)
 e2e-directory: directory-deps image ## Windows logins with tickets of a Samba domain, through failovers, new keytabs and an outage of the directory (about five minutes)
