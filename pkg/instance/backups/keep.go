@@ -114,7 +114,11 @@ func (k *keeper) nameKeptBackupsIfDue() {
 }
 
 // restartForNewTerm makes a new primary search for lost backups at once, and plan its first retention as after a start.
+// It forgets the problems of its last retention, because another primary may have done that work since.
 func (k *keeper) restartForNewTerm() {
+	delete(k.problemsByReason, reasonRetentionFailed)
+	delete(k.problemsByReason, reasonRetentionHeld)
+
 	k.retentionJob.dueAt = 0
 	k.lostKeptJob.dueAt = 0
 	k.isLostSearchOver = false
