@@ -70,7 +70,7 @@ func listMissingCopies(f GroupFacts) []string {
 			replica := &f.Report.Snapshot.Replicas[i]
 			if replica.Mode != ag.ModeConfigurationOnly &&
 				!slices.ContainsFunc(databaseStatesOf(replica), isSeededCopy) {
-				missing = append(missing, fmt.Sprintf("%s on %s", wanted.Name, replica.Name))
+				missing = append(missing, describeCopy(wanted.Name, replica.Name))
 			}
 		}
 	}
@@ -78,17 +78,26 @@ func listMissingCopies(f GroupFacts) []string {
 	return missing
 }
 
+func describeCopy(database, replica string) string { return database + " on " + replica }
+
 // missingCopiesVerdict returns the False verdict for DatabasesReady. The message lists the missing copies, followed by
 // the failures that may explain them: seeding, the steps that set up the group, and restores from the backup store.
 func missingCopiesVerdict(f GroupFacts, missingCopies []string) Verdict {
 	message := "databases not yet in the group: " + strings.Join(missingCopies, ", ")
 	reason := v1alpha1.ReasonDatabasesMissing
 
+	// A failed restore or seeding is still remembered after its copy has arrived, or its database is gone.
+	isMissing := func(database, replica string) bool {
+		return slices.ContainsFunc(missingCopies, func(missing string) bool {
+			return strings.EqualFold(missing, describeCopy(database, replica))
+		})
+	}
+
 	var restoreErrors []string
 
 	for _, replica := range f.Report.Snapshot.Replicas {
 		for _, rebuild := range replica.Manager.Rebuilds {
-			if rebuild.Failure != "" {
+			if rebuild.Failure != "" && isMissing(rebuild.Database, replica.Name) {
 				restoreErrors = append(restoreErrors, fmt.Sprintf("%s cannot restore %s from the backup store: %s",
 					replica.Name, rebuild.Database, rebuild.Failure))
 			}
@@ -104,7 +113,8 @@ func missingCopiesVerdict(f GroupFacts, missingCopies []string) Verdict {
 	}
 
 	for _, step := range f.Report.Memory.Setup {
-		if step.LastError == "" {
+		database, replica, isSeeding := agops.ParseSeedingStep(step.Step)
+		if step.LastError == "" || (isSeeding && !isMissing(database, replica)) {
 			continue
 		}
 

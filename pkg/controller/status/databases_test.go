@@ -36,6 +36,40 @@ func TestDatabasesReady_NamesWhatAPersonHasToDo(t *testing.T) {
 	}
 }
 
+// An instance manager reports a failed restore from the store for a day, whatever becomes of the database.
+func TestDatabasesReady_QuotesAFailedRestoreOnlyWhileItsCopyIsMissing(t *testing.T) {
+	t.Parallel()
+
+	const failure = "access is denied"
+
+	for database, isQuoted := range map[string]bool{"archive": true, "orders": false, "dropped": false} {
+		f := healthyGroupFacts()
+		f.Group.Spec.Databases = []v1alpha1.DatabaseSpec{{Name: "Orders"}, {Name: "Archive"}}
+		f.Report.Snapshot.Replicas[1].Manager.Rebuilds = []ag.Rebuild{{Database: database, Failure: failure}}
+
+		if v := judgeDatabasesReady(f); strings.Contains(v.message, failure) != isQuoted {
+			t.Errorf("%s: got %q", database, v.message)
+		}
+	}
+}
+
+// The engine keeps the attempts at a seeding for a while after its end, for the back-off.
+func TestDatabasesReady_QuotesAFailedSeedingOnlyWhileItsCopyIsMissing(t *testing.T) {
+	t.Parallel()
+
+	const failure = "permission is denied"
+
+	for database, isQuoted := range map[string]bool{"archive": true, "orders": false, "dropped": false} {
+		f := healthyGroupFacts()
+		f.Group.Spec.Databases = []v1alpha1.DatabaseSpec{{Name: "Orders"}, {Name: "Archive"}}
+		f.Report.Memory.Setup = []ag.SetupStep{{Step: "seed again to " + database + " shop-1", LastError: failure}}
+
+		if v := judgeDatabasesReady(f); strings.Contains(v.message, failure) != isQuoted {
+			t.Errorf("%s: got %q", database, v.message)
+		}
+	}
+}
+
 func TestDatabasesJoined_NamesWhatAFailoverWouldLeaveBehind(t *testing.T) {
 	t.Parallel()
 	f := healthyGroupFacts()

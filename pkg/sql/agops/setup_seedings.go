@@ -17,15 +17,24 @@ const maxNamedSeedings = 3
 // DescribeStep returns the words for people that stand for the name of a step in the memory. The name itself must not
 // change, because the stored attempts are counted by it.
 func DescribeStep(name string) string {
+	if database, replica, isSeeding := ParseSeedingStep(name); isSeeding {
+		return describeSeeding([]string{database}, replica)
+	}
+
+	return name
+}
+
+// ParseSeedingStep returns the copy that a step in the memory seeds, and whether the step is a seeding.
+func ParseSeedingStep(name string) (database, replica string, isSeeding bool) {
 	databaseAndReplica, isSeeding := strings.CutPrefix(name, string(stepRestartSeeding)+" ")
 
 	// The name of a database can contain spaces, and that of a replica cannot.
 	lastSpace := strings.LastIndex(databaseAndReplica, " ")
 	if !isSeeding || lastSpace < 0 {
-		return name
+		return "", "", false
 	}
 
-	return describeSeeding([]string{databaseAndReplica[:lastSpace]}, databaseAndReplica[lastSpace+1:])
+	return databaseAndReplica[:lastSpace], databaseAndReplica[lastSpace+1:], true
 }
 
 func describeSeeding(databases []string, replica string) string {
