@@ -129,6 +129,25 @@ func TestDryRun_ARefusalWithdrawsTheTargetsWhileItLasts(t *testing.T) {
 	}
 }
 
+func TestDryRun_ARefusalEndsWithItsObject(t *testing.T) {
+	t.Parallel()
+
+	w := newDryRunWorld(t)
+	w.leaseErr = apierrors.NewInternalError(errors.New("the webhook is down"))
+
+	if targets := w.passFor(t.Context(), 2*dryRunRetry); targets != 0 {
+		t.Fatalf("while the Lease is refused: %d targets", targets)
+	}
+
+	if err := w.Delete(t.Context(), w.tried); err != nil {
+		t.Fatal(err)
+	}
+
+	if w.passFor(t.Context(), dryRunRetry); len(w.refusedDryRuns(w.facts.Group)) > 0 {
+		t.Errorf("still refused: %+v", w.refusedDryRuns(w.facts.Group))
+	}
+}
+
 func TestDryRun_ANewControllerStartsFromTheStoredRefusal(t *testing.T) {
 	t.Parallel()
 

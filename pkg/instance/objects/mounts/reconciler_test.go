@@ -205,6 +205,34 @@ func TestReconciler_LeavesTempDBWhereItIsIfItDoesNotFit(t *testing.T) {
 	}
 }
 
+func TestReconciler_AFailedMoveOfTempDBEndsWithItsCause(t *testing.T) {
+	t.Parallel()
+
+	for name, test := range map[string]struct {
+		pages   int64
+		volumes []v1alpha1.VolumeKind
+	}{
+		"it fits":               {pages: 1, volumes: []v1alpha1.VolumeKind{v1alpha1.VolumeTempDB}},
+		"its volume is removed": {pages: 1 << 40},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				r := newTestPod(t, v1alpha1.VolumeData, v1alpha1.VolumeTempDB)
+				r.server.pages = 1 << 40
+				r.start()
+
+				failure := r.lastAttempt.err.Error()
+				r.server.pages = test.pages
+				<-time.After(retryEvery)
+
+				if _, problems := r.spec(test.volumes...); strings.Contains(problems, failure) {
+					t.Errorf("problems: %q", problems)
+				}
+			})
+		})
+	}
+}
+
 func TestReconciler_ReleasesTheBackupVolumeOnlyWhenNothingWaitsOnIt(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
