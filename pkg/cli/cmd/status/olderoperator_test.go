@@ -28,3 +28,21 @@ func TestStatus_BesideAnOlderOperator_PrintsItsConditionsAndNoAllClear(t *testin
 		}
 	}
 }
+
+func TestStatus_GivesNoAllClearIfAnOperatorOfUnknownVersionReportsTrouble(t *testing.T) {
+	t.Parallel()
+
+	_, in := group()
+	in.Operator = nil
+	in.Group.Status.Diagnosis = &v1alpha1.Diagnosis{Verdict: "Writes OK, but backups are at risk"}
+	withCondition(&in, v1alpha1.ConditionLogsBackedUp, metav1.ConditionFalse, "LogBackupMissing", "logs fill up")
+
+	text, err := GroupText(status.Build(in), in.Self, now)
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	if !strings.Contains(text, "logs fill up") || strings.HasPrefix(text, "✔") {
+		t.Errorf("got:\n%s", text)
+	}
+}

@@ -90,7 +90,7 @@ func (p commonParts) conclude(
 
 	doubts := p.doubtFindings(in, directFailoverSteps(view, in, p.writes.state))
 
-	findings := slices.Concat(doubts, olderOperatorFindings(in), closureFindings(view, in),
+	findings := slices.Concat(doubts, olderOperatorFindings(view, in), closureFindings(view, in),
 		heldCutoverFindings(view, in.Self), p.writes.obstacles)
 	findings = diagnosis.AddNew(findings, adoptCommands(in.Self, reported...)...)
 	findings = diagnosis.AddNew(findings, further...)
