@@ -3,6 +3,7 @@ package diagnosis
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -164,6 +165,24 @@ func TestStore_IsBounded_AndLosesNoProblem(t *testing.T) {
 
 	if causes := Of(server.Of(group)).Causes; len(causes) != 2 {
 		t.Errorf("got %+v, want two causes", causes)
+	}
+}
+
+func TestReport_KeepsTheWorstFindings_AndCountsTheOthers(t *testing.T) {
+	t.Parallel()
+
+	var many []Finding
+	for i := range maxFindingsOfSource + 2 {
+		many = append(many, New(v1alpha1.ReasonOrphanedUsers, NoImpact, fmt.Sprint("user ", i)))
+	}
+
+	var stored *v1alpha1.Diagnosis
+
+	Report(&stored, InRestore, append(many, New(v1alpha1.ReasonDatabaseUnusable, DatabaseDown, "orders is down"))...)
+
+	kept := Reported(stored, InRestore)
+	if kept[0].Impact != DatabaseDown || !strings.Contains(kept[len(kept)-1].Sentence, "3 more") {
+		t.Errorf("got %+v", kept)
 	}
 }
 

@@ -43,12 +43,25 @@ func SetCondition(
 func Report(stored **v1alpha1.Diagnosis, source Source, findings ...Finding) {
 	var entries []v1alpha1.ReportedFinding
 
-	findings = Merge(findings)
-	for _, finding := range findings[:min(len(findings), maxFindingsOfSource)] {
+	for _, finding := range worstOfSource(Merge(findings)) {
 		entries = append(entries, toStored(finding, source))
 	}
 
 	replaceFindings(stored, func(earlier v1alpha1.ReportedFinding) bool { return sourceOf(earlier) == source }, entries)
+}
+
+// worstOfSource limits the findings of one source. If it leaves some out, the last one says how many.
+func worstOfSource(findings []Finding) []Finding {
+	surplus := len(findings) - maxFindingsOfSource
+	if surplus <= 0 {
+		return findings
+	}
+
+	byImpact := func(a, b Finding) int { return cmp.Compare(b.Impact, a.Impact) }
+	worst := slices.SortedStableFunc(slices.Values(findings), byImpact)[:maxFindingsOfSource]
+	worst[len(worst)-1].Sentence += " (and " + humanize.Count(surplus, "more problem") + ", not listed)"
+
+	return worst
 }
 
 // replaceFindings keeps the findings in an order that does not depend on the order of the calls.
