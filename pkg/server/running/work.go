@@ -202,10 +202,8 @@ func IsRolloutHeldByImage(view server.View) bool {
 		return false
 	}
 
-	// The status of an instance does not say whether its pod is outdated. If it is not, the message is
-	// that of the image.
-	if view.Group == nil {
-		return rollout.Message == image.Message
+	if view.Group == nil { // The rollout of an instance has one step, so none is half done.
+		return true
 	}
 
 	isOutdated := func(replica v1alpha1.ReplicaStatus) bool { return replica.Outdated }

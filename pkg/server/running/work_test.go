@@ -40,3 +40,17 @@ func TestARefusedClosureIsNoWork(t *testing.T) {
 		}
 	}
 }
+
+func TestARefusedImageOfAnInstanceIsNoWork(t *testing.T) {
+	t.Parallel()
+
+	instance := &v1alpha1.SQLServerInstance{}
+	instance.Status.Conditions = []metav1.Condition{
+		{Type: v1alpha1.ConditionImageReady, Status: metav1.ConditionFalse, Message: "no such image"},
+		{Type: v1alpha1.ConditionRollingChange, Status: metav1.ConditionTrue, Reason: v1alpha1.ReasonRolloutWaits},
+	}
+
+	if !IsRolloutHeldByImage(server.Of(instance)) {
+		t.Error("a rollout seems to run")
+	}
+}
