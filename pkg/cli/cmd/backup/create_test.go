@@ -39,6 +39,10 @@ func TestCreate_PrintsOnlyWhatTheOperatorHasChecked(t *testing.T) {
 			report: report,
 			says:   []string{"backup old is kept until 2099-01-01", stored},
 		},
+		"a success without a report": {
+			result: v1alpha1.RequestDone,
+			says:   []string{"does not say which databases it has"},
+		},
 		"a failure": {
 			result:  v1alpha1.RequestFailed,
 			message: "no backup of crm",
