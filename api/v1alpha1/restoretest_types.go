@@ -96,8 +96,8 @@ func (s *RestoreTestStatus) Proofs() []ProvenDatabase {
 	return slices.Concat(s.Databases, s.MoreDatabases)
 }
 
-// SetProofs stores the results of restore tests: the first 200 in Databases, and the rest in MoreDatabases. Two lists
-// are needed because the CRD of 0.3.0 refuses a status with more entries in the first, but merely drops the second.
+// SetProofs stores the results of restore tests: the first 200 in Databases, and the rest in MoreDatabases. The API
+// limits the first list.
 func (s *RestoreTestStatus) SetProofs(proofs []ProvenDatabase) {
 	fitting := min(len(proofs), MostTestedDatabases)
 	s.Databases = proofs[:fitting:fitting]

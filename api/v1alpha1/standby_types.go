@@ -155,8 +155,6 @@ type ClosureStatus struct {
 	ID string `json:"id"`
 	// Why the server stays open. Empty if it closes.
 	Refusal string `json:"refusal,omitempty"`
-	// True if it closes although its instance manager is too old to show that it can take the last backups.
-	Unchecked bool `json:"unchecked,omitempty"`
 }
 
 // AnswerTo returns the operator's answer to a closure, or nil if it has given none. Both can be nil.

@@ -126,7 +126,7 @@ type RestorePlan struct {
 	// enough. The figures do not include that backup.
 	LogFirst  bool `json:"logFirst,omitempty"`
 	FullFirst bool `json:"fullFirst,omitempty"`
-	// Binding is true if the instance manager checks [Source.NotBefore].
+	// Binding is always true. Without it, the plugin of 0.8.0 does not rely on [Source.NotBefore].
 	Binding bool `json:"binding,omitempty"`
 	// Until is the moment that the restored database will have.
 	Until time.Time `json:"until,omitzero"`

@@ -11,7 +11,7 @@ exposed='Azure|Keep|Location|Mode[[:alnum:]]*|Policy|S3|Sleeps?'
 
 # The changelog names these removals.
 removed='backup.Policy.GivenUpArchive|(ReportedFinding|ForceOffer|SetupStatus|FencedReplica).TextDigest'
-removed+='|CurrentBlock.(Command|Remedy)|RequestedBackupStatus.OlderReplicas'
+removed+='|CurrentBlock.(Command|Remedy)|RequestedBackupStatus.OlderReplicas|ClosureStatus.Unchecked'
 
 if ! git cat-file -e "$release^{commit}" 2>/dev/null; then
   echo "error: commit $release is not in this clone; get the whole history with git fetch --unshallow" >&2

@@ -17,12 +17,9 @@ func groupMetric(metric, extraLabels, extraMatchers string) string {
 		extraMatchers + "})"
 }
 
-// selectedPods is 1 for each pod of the selected groups, with the label "group". The name of a pod gives that of its
-// group only if that is short. It is used for older instance managers, which do not export mssql_instance_info.
+// selectedPods is 1 for each pod of the selected groups, with the label "group".
 const selectedPods = `max by (namespace, pod, group) (` +
-	`label_replace(mssql_instance_info{namespace=~"$namespace", name=~"$group"}, "group", "$1", "name", "(.+)")` +
-	` or on (namespace, pod) label_replace(mssql_instance_phase{namespace=~"$namespace", pod=~"($group)-[0-9]+"},` +
-	` "group", "$1", "pod", "(.+)-[0-9]+"))`
+	`label_replace(mssql_instance_info{namespace=~"$namespace", name=~"$group"}, "group", "$1", "name", "(.+)"))`
 
 // withGroupLabel wraps PromQL about pods so that its series get the label "group".
 func withGroupLabel(series string) string {

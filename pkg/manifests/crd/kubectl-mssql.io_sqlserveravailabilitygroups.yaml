@@ -3243,9 +3243,6 @@ spec:
                       refusal:
                         description: Why the server stays open. Empty if it closes.
                         type: string
-                      unchecked:
-                        description: True if it closes although its instance manager is too old to show that it can take the last backups.
-                        type: boolean
                     required:
                     - id
                     type: object

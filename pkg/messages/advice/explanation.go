@@ -99,8 +99,7 @@ func (e Explanation) Fact() string {
 	return e.Sentence + ": " + strings.TrimRight(e.Error, ". ")
 }
 
-// String returns the whole explanation as one text. Plugins up to 0.6.0 find a command in it by the colon before it,
-// and its cost by the parentheses after it.
+// String returns the whole explanation as one text.
 func (e Explanation) String() string {
 	parts := []string{e.Fact()}
 	for _, step := range e.Steps {

@@ -65,15 +65,9 @@ func (s Server) createInstance(edition, image string) string {
 	return s.Create("instance") + " --edition " + quoteWord(edition) + " --image " + Quote(image)
 }
 
-// StandbyName suggests a name for the standby of a server, such as demo-dr for demo. A source with a short name gets a
-// short one, which older plugins accept too.
+// StandbyName suggests a name for the standby of a server, such as demo-dr for demo.
 func StandbyName(source string) string {
-	const maxShortName, maxLongName = 13, 50
-
-	maxName := maxLongName
-	if len(source) <= maxShortName {
-		maxName = maxShortName
-	}
+	const maxName = 50
 
 	stem := strings.TrimRight(source[:min(len(source), maxName-len("-dr"))], "-")
 	if source == stem+"-dr" { // The standby must not get the name of its source.
@@ -168,8 +162,7 @@ func (s Server) FailoverWithout(replica string, databases []string) string {
 	return s.pluginCommand("failover", args...)
 }
 
-// ForceFailover returns the command that promotes a replica and accepts any data loss. Its flags come last, after -n,
-// because older plugins find the target and the cost by their order.
+// ForceFailover returns the command that promotes a replica and accepts any data loss.
 func (s Server) ForceFailover(replica string) string {
 	return s.Failover() + " --to " + replica + " --allow-data-loss=unlimited"
 }

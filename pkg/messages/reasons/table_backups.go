@@ -49,7 +49,6 @@ func backupEntries() []Entry {
 				"If the volume has no space for a full backup, expand it: kubectl mssql resize NAME --storage SIZE",
 				"If a transaction log is damaged, do not restore the database, which would lose the newest " +
 					"commits. Take the steps that this command prints, in their order: kubectl mssql status NAME",
-				"If the primary runs an older instance manager: kubectl mssql restart NAME",
 			},
 			Meaning: Meaning{
 				Impact:   BackupsAtRisk,

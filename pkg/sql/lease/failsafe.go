@@ -16,7 +16,7 @@ type FailsafeQuestion struct {
 	GroupID string `json:"groupID"`
 	Epoch   int64  `json:"epoch"`
 	Holder  ag.Run `json:"holder"`
-	// Lag is kept by each instance manager that confirms the holder. It is nil from older releases.
+	// Lag is kept by each instance manager that confirms the holder. It can be nil.
 	Lag *ag.LagReport `json:"lag,omitempty"`
 }
 

@@ -40,8 +40,7 @@ func IsReservedLogin(name string) bool {
 var ownerEquivalentRoles = []string{"db_owner", "db_securityadmin", "db_ddladmin"}
 
 // PlainRole returns the usual spelling of a role that has the powers of a database's owner, such as "db_owner" for
-// "DB_Owner ". Any other role is returned unchanged. Instance managers of release 0.2.0 recognize these powerful roles
-// by their usual spelling only.
+// "DB_Owner ". Any other role is returned unchanged. The stored records of granted rights have this spelling.
 func PlainRole(role string) string {
 	if normalized := normalizeName(role); slices.Contains(ownerEquivalentRoles, normalized) {
 		return normalized

@@ -17,7 +17,7 @@ import (
 // maxBackupNotes is how many remarks about the backups are shown without -v.
 const maxBackupNotes = 3
 
-// printBackups prints the summary's rows about backups. There are none if nothing is known, as with an older operator.
+// printBackups prints the summary's rows about backups. There are none if nothing is known.
 func (t *textPrinter) printBackups(state status.Backups, serverName string) {
 	label := "Backups"
 	for _, row := range t.backupRows(state, serverName) {

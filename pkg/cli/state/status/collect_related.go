@@ -130,7 +130,7 @@ func (c *Collector) readPods(ctx context.Context, name string, related *relatedO
 
 // startListingDatabasesAndLogins lists the SQLServerDatabase and SQLServerLogin objects into related, in goroutines
 // that the caller awaits with wg. A failed list is recorded, because it may hide problems of those objects. A missing
-// CRD is no failure, because an older operator does not install it.
+// CRD is no failure, because there can be no such objects then.
 func (c *Collector) startListingDatabasesAndLogins(
 	ctx context.Context,
 	wg *sync.WaitGroup,

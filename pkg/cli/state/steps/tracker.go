@@ -1,6 +1,6 @@
 // Package steps turns the successive states of a group or an instance into the steps that a verb shows while it waits.
 // It does no I/O, and the time is a parameter. It goes by fields and reason codes, never by the wording of the
-// operator's messages, so it also works with an older operator.
+// operator's messages.
 //
 // Begin reading at [Tracker.Observe].
 package steps
