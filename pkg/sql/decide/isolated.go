@@ -40,6 +40,12 @@ func ruleIsolatedPrimary(v *view, d *draft) verdict {
 		return tryNextRule
 	}
 
+	// With an open port, the secondaries may only be slow to follow a new primary. A successor would have to do the
+	// same recovery from its start.
+	if gracePeriod == portOpenGracePeriod && primary.Manager.Backlog.Advancing() {
+		return tryNextRule
+	}
+
 	// The first pass that sees the isolation starts the grace period, and each later one carries that time forward.
 	isolatedSince := cmp.Or(v.watchSoFar.IsolatedSince, v.input.Clock.Ended)
 	d.nextWatch.IsolatedSince = isolatedSince
