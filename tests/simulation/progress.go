@@ -48,6 +48,8 @@ type workAttempt struct {
 	engine.Work
 	node     *node
 	from, to time.Duration
+	// isOnDeletedVolume is true if a person has deleted the PVC. The product carries that order out when it is safe.
+	isOnDeletedVolume bool
 }
 
 func (p workAttempt) name() string {
@@ -94,6 +96,8 @@ func (e *progressCheck) pollWorkLoop() {
 				node: n,
 				from: now + work.Began.Sub(n.server.localTime()),
 				to:   now + left,
+
+				isOnDeletedVolume: n.isPVCTerminating,
 			}
 			if !work.Began.IsZero() && !p.hasLostReceiver() {
 				e.running = append(e.running, p)
@@ -157,7 +161,7 @@ func (e *progressCheck) checkEndedAttempt(attempt workAttempt) {
 	w.recordFact("WORK", "%s is interrupted", attempt.name())
 
 	isExcusedByFault := e.disturbedUntil >= attempt.from && now <= e.disturbedUntil+faultExcusesFor
-	if isExcusedByFault || e.exceedsSwitchoverDelay(attempt) {
+	if isExcusedByFault || attempt.isOnDeletedVolume || e.exceedsSwitchoverDelay(attempt) {
 		return
 	}
 
