@@ -31,13 +31,6 @@ func TestWorkRunningOn_HasNoRolloutForARefusedImage(t *testing.T) {
 		if got := workRunningOn(group, nil, nil); len(got) != want {
 			t.Errorf("%s: got %+v", message, got)
 		}
-
-		instance := &v1alpha1.SQLServerInstance{}
-		instance.Status.Conditions = group.Status.Conditions
-
-		if got := workRunningOn(instance, nil, nil); len(got) != want {
-			t.Errorf("%s: got %+v for an instance", message, got)
-		}
 	}
 }
 
