@@ -27,6 +27,12 @@ import (
 // besideOperator starts an API server with an operator that watches the namespace data.
 func besideOperator(t *testing.T, tag string) *clitest.API {
 	t.Helper()
+	return besideOperatorWithStatus(t, tag, map[string]any{})
+}
+
+// besideOperatorWithStatus is besideOperator for a Deployment with this status.
+func besideOperatorWithStatus(t *testing.T, tag string, status map[string]any) *clitest.API {
+	t.Helper()
 
 	options := manifests.Default()
 	options.Image = "example.com/operator:" + tag
@@ -40,6 +46,7 @@ func besideOperator(t *testing.T, tag string) *clitest.API {
 	api := clitest.Start(t)
 	for _, object := range objects {
 		if object.GetKind() == "Deployment" {
+			object.Object["status"] = status
 			api.Add(t, object)
 		}
 	}
@@ -148,6 +155,15 @@ func TestSkew_OnlyAVisibleOperatorOfTheNamespaceCounts(t *testing.T) {
 
 	if isRefused(t, api, "data", "restart") {
 		t.Error("an operator that cannot be read refuses")
+	}
+}
+
+func TestSkew_AnUnfinishedRolloutOfTheOperatorRefusesNothing(t *testing.T) {
+	t.Parallel()
+
+	api := besideOperatorWithStatus(t, releaseAt(2), map[string]any{"replicas": int64(3), "updatedReplicas": int64(1)})
+	if isRefused(t, api, "data", "failover") {
+		t.Error("the version of a pod that may never run refuses")
 	}
 }
 

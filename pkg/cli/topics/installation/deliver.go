@@ -88,8 +88,14 @@ func RefuseDowngrade(installed *Installation, newVersion string) error {
 		return nil
 	}
 
-	return exit.Errorf(exit.Refused,
-		"use a plugin of version "+installed.Version+" or newer; the only way back is to restore backups elsewhere",
+	hint := "use a plugin of version " + installed.Version + " or newer; the only way back is to restore backups " +
+		"elsewhere"
+	if installed.hasEarlierPods() {
+		hint += ", unless no pod of that version has started: kubectl rollout undo deployment " + manifests.Name +
+			" -n " + installed.Namespace
+	}
+
+	return exit.Errorf(exit.Refused, hint,
 		"cannot downgrade the operator from version %s to %s", installed.Version, newVersion)
 }
 

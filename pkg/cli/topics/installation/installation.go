@@ -108,6 +108,11 @@ func readInstallation(ctx context.Context, reader client.Reader, deployment apps
 	return operator
 }
 
+// hasEarlierPods reports whether the Deployment's rollout is unfinished, so that Version may not be the one that runs.
+func (i Installation) hasEarlierPods() bool {
+	return i.Deployment.Status.Replicas > i.Deployment.Status.UpdatedReplicas
+}
+
 // versionOfImage returns the version in the tag of the operator's image. If the tag is no version, it returns the one
 // that install stored for the same image, or "". settings can be nil.
 func versionOfImage(image string, settings *manifests.Settings) string {

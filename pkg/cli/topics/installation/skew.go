@@ -81,14 +81,14 @@ func (i Installation) UpgradeCommand(program cmdline.Program) string {
 }
 
 // CheckSkew refuses a verb if the plugin and the operator of the current namespace are further apart than the verb
-// tolerates. A version that cannot be read refuses nothing.
+// tolerates. A version that cannot be read refuses nothing, and neither does one whose pods may never run.
 func CheckSkew(ctx context.Context, f factory.Factory, verb string, tolerated SkewLevel) error {
 	if tolerated == FurtherApart {
 		return nil
 	}
 
 	for _, operator := range findOperatorsOfNamespace(ctx, f) {
-		if skew := SkewOf(operator, f.Program()); skew.Level > tolerated {
+		if skew := SkewOf(operator, f.Program()); skew.Level > tolerated && !operator.hasEarlierPods() {
 			return exit.Errorf(exit.Incompatible, skew.Hint,
 				"cannot run %s with the operator in namespace %s (%s)", verb, operator.Namespace, skew.Message)
 		}
