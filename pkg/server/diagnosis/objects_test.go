@@ -63,3 +63,15 @@ func TestDiagnose_EachOfAFewDatabasesGetsAStepThatFollowsTheLast(t *testing.T) {
 		t.Errorf("got %+v", steps)
 	}
 }
+
+func TestTitle_NamesTheCauseThatKeepsWritersOut(t *testing.T) {
+	t.Parallel()
+
+	lockedOut := New(reasons.LoginLockedOut, Impaired, "login web is disabled")
+	lockedOut.Login = "web"
+
+	found := Diagnose(State{Writes: WritesOK}, []Finding{New(ReasonNotFailoverReady, NoFailover, "none"), lockedOut})
+	if want := found.Causes[1].Title() + " · 1 other problem"; found.Title() != want {
+		t.Errorf("got %q, want %q", found.Verdict(), want)
+	}
+}

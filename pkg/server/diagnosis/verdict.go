@@ -207,7 +207,7 @@ func (d Diagnosis) WritesToSome() string {
 	return ""
 }
 
-// Title names the worst cause in a few words, and counts the others. It is "" if there is no cause.
+// Title names the cause of the headline in a few words, and counts the others. It is "" if there is no cause.
 func (d Diagnosis) Title() string {
 	switch len(d.Causes) {
 	case 0:
@@ -216,7 +216,23 @@ func (d Diagnosis) Title() string {
 		return d.Causes[0].Title()
 	}
 
-	return d.Causes[0].Title() + " · " + humanize.Count(len(d.Causes)-1, "other problem")
+	return d.causeOfHeadline().Title() + " · " + humanize.Count(len(d.Causes)-1, "other problem")
+}
+
+// causeOfHeadline returns the worst cause, unless the headline names writes that only a lesser one keeps out.
+func (d Diagnosis) causeOfHeadline() Cause {
+	exceptions := d.WritesToSome()
+	if exceptions == "" {
+		return d.Causes[0]
+	}
+
+	for i, cause := range d.Causes {
+		if lesser := (Diagnosis{Writes: d.Writes, Causes: d.Causes[i+1:]}); lesser.WritesToSome() != exceptions {
+			return cause
+		}
+	}
+
+	return d.Causes[0]
 }
 
 // Verdict returns the headline and the title as one line, or "" if there is no cause.

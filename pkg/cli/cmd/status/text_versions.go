@@ -17,6 +17,10 @@ func (t *textPrinter) printVersions(software status.Software) {
 	}
 
 	t.printRow("Versions", "%s · plugin %s", versions, software.PluginVersion)
+
+	if software.Operator == nil {
+		t.printRow("", "no operator is visible to you, so it is not checked that one runs")
+	}
 }
 
 // printVersionDetails continues the row Versions with the replicas that run another build. With -v it also names the

@@ -11,6 +11,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/state/status"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/terminal/iostreams"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/server/diagnosis"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
@@ -92,6 +93,11 @@ func TestScreens_SayNothingFalse(t *testing.T) {
 			verbose: 1,
 			never:   "Writes OK",
 		},
+		"an operator that the user may not see": {
+			in:    changed(healthyScreen(), func(in *status.Input) { in.Operator = nil }),
+			says:  "no operator is visible",
+			never: "Writes unknown",
+		},
 		"no operator": {in: operatorDownScreen(), says: "Writes unknown", never: "Writes OK"},
 		"a Service without endpoints": {
 			in: changed(healthyScreen(), func(in *status.Input) {
@@ -157,5 +163,23 @@ func TestWrites_AreNotOKWhileANewDatabaseWaits(t *testing.T) {
 	doc := buildFixture(in)
 	if got := doc.WritesText(true); got != "writes to new wait" {
 		t.Errorf("got %q", got)
+	}
+}
+
+func TestWrites_OfAnInstanceWithoutAnOperatorNeedTheServersWord(t *testing.T) {
+	t.Parallel()
+
+	for want, disturb := range map[diagnosis.Writes]func(serverState){
+		diagnosis.WritesOK:      func(serverState) {},
+		diagnosis.WritesUnknown: func(s serverState) { clear(s.Reports) },
+		diagnosis.WritesFail:    func(s serverState) { s.Reports, s.Pods = nil, map[string]status.PodFacts{} },
+	} {
+		state := runningInstanceState()
+		state.Operator.Ready = 0
+		disturb(state)
+
+		if got := state.snapshot().Verdict().Diagnosis.Writes; got != want {
+			t.Errorf("got %s, want %s", got, want)
+		}
 	}
 }

@@ -70,14 +70,18 @@ func writesOfInstance(in InstanceInput, doubt *Doubt) writeState {
 	isPodOutOfService := !facts.Ready && (podExists || in.PodsRead) // the Service routes only to a ready pod
 	hasCondition := meta.FindStatusCondition(status.Conditions, v1alpha1.ConditionAvailable) != nil
 
+	isStatusUntrusted := doubt != nil || in.isOperatorDown()
+
 	var state diagnosis.Writes
 
 	switch {
-	case doubt != nil && isPodOutOfService:
+	case isStatusUntrusted && isPodOutOfService:
 		state = diagnosis.WritesFail
 	case doubt != nil && in.Reports == nil: // a list does not ask the instance managers
 		state = diagnosis.WritesUnknown
-	case doubt != nil, in.isOperatorDown() && responded:
+	case in.isOperatorDown() && !responded:
+		state = diagnosis.WritesUnknown
+	case isStatusUntrusted:
 		state = okIf(responded && reportsNoFault(&report))
 	case hasCondition:
 		state = okIf(server.IsServing(status.Conditions))

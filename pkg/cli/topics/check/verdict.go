@@ -38,8 +38,9 @@ func (s *section) recordDoubt(doubt *status.Doubt, operator *status.Operator) {
 	}
 }
 
-// judgeVerdict adds the row with the verdict that status and list show. It is OK only if status --exit-code gives 0.
-// Each problem has a row of its own. The verdict is a failure if writes are down because of a fault.
+// judgeVerdict adds the row with the verdict that status and list show. It is OK only if status --exit-code gives 0,
+// and its first line has no caveat. Each problem has a row of its own. The verdict is a failure if writes are down
+// because of a fault.
 func judgeVerdict(s *section, verdict status.Verdict, reason string, conditions []metav1.Condition, hint string) {
 	code := CodeVerdict
 	if cause := conditionBehind(verdict, conditions); cause != nil {
@@ -60,7 +61,11 @@ func judgeVerdict(s *section, verdict status.Verdict, reason string, conditions 
 		}
 	}
 
+	hasCaveat := verdict.Diagnosis.Writes == diagnosis.WritesOK && verdict.Diagnosis.Impact().Caveat() != ""
+
 	switch {
+	case verdict.ExitCode == exit.OK && hasCaveat:
+		s.addWarning(code, "verdict", verdict.Diagnosis.Verdict(), hint)
 	case verdict.ExitCode == exit.OK:
 		s.addReportedOK("verdict", text)
 	case verdict.Level == status.LevelBad, isFailure(verdict):

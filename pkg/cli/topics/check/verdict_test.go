@@ -30,10 +30,16 @@ func TestVerdict_IsThatOfStatus(t *testing.T) {
 	for name, tt := range map[string]struct {
 		phase       v1alpha1.Phase
 		writesFail  bool
+		logsFillUp  bool
 		unavailable []v1alpha1.UnavailableDatabase
 		operators   []installation.Installation
 		want        string
 	}{
+		"backups are at risk": {
+			phase:      v1alpha1.PhaseHealthy,
+			logsFillUp: true,
+			want:       "warn MSSQL5201 verdict: Writes OK, but backups are at risk",
+		},
 		"all is well": {
 			phase:     v1alpha1.PhaseHealthy,
 			operators: []installation.Installation{stopped, running, stopped},
@@ -71,6 +77,11 @@ func TestVerdict_IsThatOfStatus(t *testing.T) {
 		}
 
 		g.Status.UnavailableDatabases = tt.unavailable
+		if tt.logsFillUp {
+			g.Status.Conditions = append(g.Status.Conditions, metav1.Condition{
+				Type: v1alpha1.ConditionLogsBackedUp, Status: metav1.ConditionFalse, Reason: "LogBackupMissing",
+			})
+		}
 
 		s := &section{}
 		judgeGroup(s, findingtest.Completed(g), program, sharedFacts{operators: tt.operators})
