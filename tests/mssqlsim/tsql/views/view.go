@@ -107,7 +107,7 @@ func newView[T any](
 				Name:     c.name,
 				Type:     c.typ,
 				Nullable: c.nullable,
-				Keyword:  hasCatalogCollation(c.name, c.typ),
+				Keyword:  hasCatalogCollation(name, c.name, c.typ),
 			})
 		}
 
@@ -141,12 +141,13 @@ func newView[T any](
 }
 
 // hasCatalogCollation reports whether a column has the collation Latin1_General_CI_AS_KS_WS on every server. For
-// database names that is not documented. It is assumed here, so that queries must work either way.
-func hasCatalogCollation(name string, t sqltypes.Type) bool {
+// database names that is not documented. It is assumed here, so that queries must work either way, except in
+// the one view that is known to have the server's (FG 13).
+func hasCatalogCollation(view, name string, t sqltypes.Type) bool {
 	holdsKeyword := t.ID == sqltypes.Char || strings.HasSuffix(name, "_desc") || name == "permission_name"
 	holdsDatabaseName := t.IsString() && strings.HasSuffix(name, "database_name") && name != "default_database_name"
 
-	return holdsKeyword || holdsDatabaseName
+	return holdsKeyword || (holdsDatabaseName && view != "availability_databases_cluster")
 }
 
 // asCatalogView marks a view that shows only metadata, so that it is not read again until that changes.
