@@ -122,6 +122,7 @@ func (c *cluster) addNode(p plan, i int) {
 		HADR:       true,
 		Readings:   c.readings,
 		Timings:    c.timings,
+		Observed:   p.observed,
 	} //nolint:gosec // a seed
 	if b := p.backups; b != nil {
 		n.config.TimeZone = b.serverZone()

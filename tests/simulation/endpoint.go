@@ -95,10 +95,15 @@ func (l *endpointLink) closeFrom(by *server, notifiesPeer bool) {
 	other := l.ends[1-l.sideOf(by)]
 	delete(by.links, l.ids[l.sideOf(by)])
 
+	tell := (*engine.Instance).LinkDown
+	if by.dead {
+		tell = (*engine.Instance).PeerDied
+	}
+
 	if notifiesPeer && l.world.canReach(by.host, other.host, kindEndpoint) {
 		l.world.runAfter(l.world.drawLatency(by.station, other.station, kindEndpoint), func() {
 			delete(other.links, l.ids[1-l.sideOf(by)])
-			other.runInEngine(func(in *engine.Instance) { in.LinkDown(other.localTime(), l.ids[1-l.sideOf(by)], "") })
+			other.runInEngine(func(in *engine.Instance) { tell(in, other.localTime(), l.ids[1-l.sideOf(by)], "") })
 		})
 	}
 }

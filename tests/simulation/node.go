@@ -150,6 +150,8 @@ func (n *node) startContainer() {
 	n.reportPodStatusSoon()
 
 	startTakes := w.drawDelay(n.managerStation(), n.sqlStation(), time.Second, 4*time.Second)
+	startTakes = max(startTakes, n.cluster.faults.plan.startTime)
+
 	if isBlankVolume {
 		startTakes += n.firstStartDelay
 	}

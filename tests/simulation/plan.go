@@ -20,6 +20,9 @@ type plan struct {
 	topology topology
 	readings engine.Readings
 	timings  engine.Timings
+	observed engine.Observed
+	// startTime is how long a server takes to start. With 0, each start takes up to four seconds.
+	startTime time.Duration
 	// colocatesController puts the first controller on the machine of the first replica.
 	colocatesController bool
 	// shortensTimeouts makes passes wait only briefly for a silent replica, as in the product. Without it, each pass of

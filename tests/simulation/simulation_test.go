@@ -346,6 +346,13 @@ func (b seedBatch) runSeed(t *testing.T, seed uint64, o config.Options) (r resul
 	full := b.class.plan(seed)
 	full.toleratesKnownLimits = b.tolerant
 
+	if list := os.Getenv("SIM_OBSERVED"); list != "" {
+		full = withObservedServers(full)
+		if err := full.overrideServers(list); err != nil {
+			return result{seed: seed, plan: full}, err.Error()
+		}
+	}
+
 	r = simulateOrRecover(t, full.withOnlyFaults(b.keep), o, b.tracing)
 	if r.panicked != nil {
 		return r, b.describePanic(seed, r.panicked)
@@ -392,6 +399,10 @@ func (b seedBatch) describePanic(seed uint64, report *panicReport) string {
 // replayHint returns the line with the command that replays a seed with these faults, or with all if kept is nil.
 func (b seedBatch) replayHint(seed uint64, kept []int) string {
 	keep := plan{keptFaults: kept}.keepArgument()
+
+	if list := os.Getenv("SIM_OBSERVED"); list != "" {
+		keep += " OBSERVED=" + list
+	}
 
 	return fmt.Sprintf("    to see it: make simulate CLASS=%s SEEDS=%d%s TRACE=1", b.class.name, seed, keep)
 }

@@ -187,8 +187,13 @@ func (c *cluster) closeWire(w *wire, by *node) {
 		return
 	}
 
+	tell := (*engine.Instance).LinkDown
+	if by.dead {
+		tell = (*engine.Instance).PeerDied
+	}
+
 	c.at(c.now.Add(c.delay), func() {
-		other.do(run, func(in *engine.Instance) { in.LinkDown(c.now, id, "") })
+		other.do(run, func(in *engine.Instance) { tell(in, c.now, id, "") })
 	})
 }
 
@@ -425,7 +430,7 @@ func (c *cluster) send(n *node, e engine.Send) {
 
 	// The other end has closed it: a reset comes back.
 	run := n.run
-	c.at(c.now.Add(c.delay), func() { n.do(run, func(in *engine.Instance) { in.LinkDown(c.now, e.Link, "") }) })
+	c.at(c.now.Add(c.delay), func() { n.do(run, func(in *engine.Instance) { in.PeerDied(c.now, e.Link, "") }) })
 }
 
 func (c *cluster) dial(n *node, e engine.Dial) {

@@ -64,6 +64,10 @@ type Config struct {
 	BackupRatio float64
 	// Readings selects between unconfirmed facts. Package readings has what real servers have answered.
 	Readings Readings
+	// Observed turns on what real servers were seen to do.
+	Observed Observed
+	// SpareMemoryMB is what the container has beyond MemoryKB; nil is enough for anything.
+	SpareMemoryMB *int
 	// Timings; zero fields take the defaults of DefaultTimings.
 	Timings Timings
 }

@@ -481,7 +481,7 @@ func (in *Instance) DropDatabase(now time.Time, id SessionID, name string) (Wait
 	}
 
 	inUse := msg(3702, 16, 3, "Cannot drop database \"%s\" because it is currently in use.", name)
-	if in.hasEncryptionScan(db) {
+	if in.hasEncryptionScan(db) || in.isBeingSeeded(db) {
 		return 0, inUse
 	}
 

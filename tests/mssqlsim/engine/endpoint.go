@@ -96,6 +96,11 @@ func (in *Instance) AlterEndpoint(now time.Time, id SessionID, spec EndpointSpec
 
 	if altered.State == EndpointStarted && old.State != EndpointStarted {
 		altered.Restarts++
+
+		for _, g := range in.groups {
+			g.strandedFrom = nil
+			g.reconnectAfterEndpointStart()
+		}
 	}
 
 	certificateCutsLinks := altered.Certificate != old.Certificate && !in.cfg.Readings.CertificateKeepsLinks

@@ -238,9 +238,15 @@ func (g *group) schedulePromotion() {
 }
 
 // handleHandover gives way to a connected secondary that runs FAILOVER (FG 4.5). The primary sends it the remaining
-// log, and then leaves its role, or under PlannedSticky only stops acknowledging commits.
+// log, and then leaves its role, or under PlannedSticky only stops acknowledging commits. Real servers have also kept
+// the successor's databases closed, or have not given way at all (FG 17.16).
 func (g *group) handleHandover(peer *peer) {
 	if g.role != RolePrimary || !peer.attached {
+		return
+	}
+
+	if g.in.happens(g.in.cfg.Observed.SplitFailovers) {
+		g.ignoresSuccessor = true
 		return
 	}
 
@@ -250,7 +256,12 @@ func (g *group) handleHandover(peer *peer) {
 
 	g.in.sendMessage(peer.link, HandoverReady{Group: g.id()})
 
-	if g.in.cfg.Readings.Planned == PlannedSticky {
+	if g.in.happens(g.in.cfg.Observed.StickyFailovers) {
+		g.blocksSuccessor = true
+		g.broadcastStatus()
+	}
+
+	if g.blocksSuccessor || g.in.cfg.Readings.Planned == PlannedSticky {
 		g.markSuperseded()
 		return
 	}
@@ -269,6 +280,8 @@ func (in *Instance) Offline(now time.Time, id SessionID, name string) (WaitID, e
 	}
 
 	oldRole := group.role
+	wasPrimary := oldRole == RolePrimary || group.currentStatus().WasPrimary
+
 	for _, member := range group.members {
 		if member.db != nil {
 			member.db.wasTakenOffline = true
@@ -281,6 +294,13 @@ func (in *Instance) Offline(now time.Time, id SessionID, name string) (WaitID, e
 
 	group.leaseLapsed = false
 	group.wasTakenOffline = true
+	group.wasPrimaryUntilOffline = wasPrimary
+	group.scheduleRejoin()
+
+	if in.cfg.Observed.OfflineShownConnected || in.cfg.Readings.OfflinePrimaryHoldsCommits {
+		group.broadcastStatus()
+	}
+
 	if oldRole == RolePrimary && in.cfg.Readings.OfflineWrites {
 		for _, member := range group.members {
 			if member.db != nil && member.db.content != nil {
@@ -323,7 +343,12 @@ func (in *Instance) SetRoleSecondary(now time.Time, id SessionID, name string) (
 
 	switch group.role {
 	case RoleSecondary:
-		group.reattachSecondary()
+		if in.cfg.Observed.FirstConnection > 0 && group.stored.Config.ClusterType == ClusterExternal {
+			group.reseat()
+		} else {
+			group.reattachSecondary()
+		}
+
 		return 0, nil
 	case RolePrimary:
 		if group.stored.Config.ClusterType == ClusterNone && in.cfg.Major >= sql2022 {
@@ -389,14 +414,20 @@ func (in *Instance) SetRoleSecondary(now time.Time, id SessionID, name string) (
 	return waiting.id, nil
 }
 
-// reattachSecondary makes a SECONDARY look for its primary anew. That cancels a running seeding (FG 4.7).
-func (g *group) reattachSecondary() {
+// interruptIncomingSeedings cancels the seedings that run, as SET (ROLE = SECONDARY) does (FG 4.7).
+func (g *group) interruptIncomingSeedings() {
 	for _, member := range g.members {
 		if member.incomingSeed == nil || !member.incomingSeed.hung {
 			member.stopSeeding(seedInterrupted)
 		}
 	}
+}
 
+// reattachSecondary makes a SECONDARY look for its primary anew.
+func (g *group) reattachSecondary() {
+	g.interruptIncomingSeedings()
+
+	g.awaitsReseat = false
 	g.knownPrimary = "" // it looks for any primary again
 	if peer := g.upstream; peer != nil && peer.link != nil {
 		g.in.sendMessage(peer.link, Detach{Group: g.id()})
@@ -459,7 +490,10 @@ func (g *group) tryClearLatch() bool {
 	in := g.in
 
 	latch := g.stored.Latch
-	free := !in.cfg.Readings.LatchSticks && latch.Offlined && in.now.Sub(latch.Since) >= latchDuration
+	age := in.now.Sub(latch.Since)
+	hasExpired := in.cfg.Observed.LatchedReturns > 0 && age >= latchLifetime
+
+	free := hasExpired || (!in.cfg.Readings.LatchSticks && latch.Offlined && age >= latchDuration)
 	if p := g.peerOn(latch.Primary); p != nil && p.link != nil && in.server.Endpoint != nil {
 		bothRestarted := in.server.Endpoint.Restarts > latch.Own && p.link.peerRestartCount > latch.Peer
 		free = free || (latch.Offlined && bothRestarted)

@@ -19,6 +19,7 @@ func (g *group) considerFollowing(peer *peer) {
 	case g.upstream == peer:
 		return
 	case g.role == RoleSecondary && g.in.cfg.Readings.BystandersStay && knowsOtherPrimary:
+		g.standBy(peer)
 		return
 	}
 
@@ -45,21 +46,28 @@ func (g *group) requestAttach(peer *peer) {
 	}
 
 	g.upstream = peer
-
 	g.attached = false
+
+	g.planOffer(peer)
+	g.in.sendMessage(peer.link, g.newAttach(peer))
+}
+
+// newAttach returns the request to follow a primary, with the copies that are to get log.
+func (g *group) newAttach(primary *peer) Attach {
 	request := Attach{
 		Group:    g.id(),
 		Replica:  g.stored.Replica,
 		Sequence: g.stored.Config.Sequence,
 		Explicit: g.seeksPrimary,
+		CatchUp:  g.catchUp,
 	}
 	for _, member := range g.members {
-		if member.db != nil && member.db.content != nil {
+		if member.db != nil && member.db.content != nil && !g.withholdsCopiesFrom(primary) {
 			request.Copies = append(request.Copies, member.describeCopy())
 		}
 	}
 
-	g.in.sendMessage(peer.link, request)
+	return request
 }
 
 // describeCopy returns what the primary must know to plan how the local copy catches up.
@@ -135,6 +143,10 @@ func (g *group) handleAttach(peer *peer, request Attach) {
 
 			plans = append(plans, g.planCatchUp(peer, member, offer))
 		}
+	}
+
+	if request.CatchUp > 0 {
+		g.addCatchUpRows(peer, asSeedingSource, request.CatchUp)
 	}
 
 	if isNewFollower {
@@ -284,7 +296,9 @@ func (g *group) handleAttached(peer *peer, reply Attached) {
 	}
 
 	g.attached = true
+	g.catchUp = 0
 	g.knownPrimary = peer.replicaConfig().Server
+	g.ownRestarts, g.primaryRestarts = g.in.server.Endpoint.Restarts, peer.link.peerRestartCount
 	g.adoptConfig(reply.Config, reply.Committed)
 	g.in.sendMessage(peer.link, Configured{Group: g.id(), Sequence: reply.Config.Sequence})
 	g.in.logf(35202, "Server",
@@ -486,6 +500,10 @@ func (g *group) handlePrimaryLost() {
 
 	g.in.logf(35206, "Server", "The connection to the primary replica '%s' was lost: %s",
 		peer.replicaConfig().Server, peer.lossReason("the primary left the session"))
+
+	if peer.link != nil {
+		g.ownRowLagsUntil = g.in.now.Add(g.in.cfg.Observed.OwnRowLags)
+	}
 
 	if g.failingOver {
 		if g.handoverTimer != nil {

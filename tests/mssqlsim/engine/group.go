@@ -31,6 +31,14 @@ type group struct {
 	// superseded is true if a newer primary exists. This one then acknowledges nothing.
 	superseded  bool
 	redialTimer *timer
+	// connecting is the time until this primary tells its role to the others. hung has those that it still does not
+	// reach then.
+	connecting task
+	hung       []hungConnection
+	// These say how this primary has taken a FAILOVER on a secondary.
+	ignoresSuccessor, blocksSuccessor bool
+	// opensAt is when the databases accept queries.
+	opensAt time.Time
 
 	// These fields describe the write lease. leaseEnd is on leaseClock, and is zero while no lease runs.
 	leaseEnd        time.Time
@@ -47,8 +55,10 @@ type group struct {
 	forced      bool
 	// wasTakenOffline is true from OFFLINE until the next change of the role.
 	wasTakenOffline bool
-	handoverTimer   *timer
-	roleTimer       *timer // pending role change
+	// wasPrimaryUntilOffline says whether OFFLINE has ended the role PRIMARY.
+	wasPrimaryUntilOffline bool
+	handoverTimer          *timer
+	roleTimer              *timer // pending role change
 	// seeksPrimary makes a RESOLVING replica follow the next primary that it finds, as after SET (ROLE = SECONDARY) or
 	// JOIN.
 	seeksPrimary bool
@@ -58,6 +68,7 @@ type group struct {
 	upstream    *peer
 	attached    bool
 	recoveredAt time.Time // when the copies of a secondary have recovered
+	following
 	// memberIDs are the members as of the last syncWithConfig, in the order of each peer's copies.
 	memberIDs []GUID
 	dropped   bool // DROP was answered, and has not taken effect
@@ -126,6 +137,7 @@ type member struct {
 	receivedAt    time.Time
 	incomingSeed  *seedJob   // secondary: running
 	outgoingSeeds []*seedJob // primary: running or queued, by peer
+	lostSeedings  []*seedJob // primary: ended, and still listed as running
 	// loggedMissingGrant and loggedNameConflict keep these obstacles of a seeding from being logged twice.
 	loggedMissingGrant bool
 	loggedNameConflict bool
@@ -393,6 +405,8 @@ func (g *group) takeRoleAtStart() {
 		g.becomePrimary(promotionCause{restarted: true})
 	case g.stored.Config.ClusterType == ClusterNone && g.stored.LastRole == RoleSecondary:
 		g.becomeSecondary()
+	default:
+		g.beginReturn()
 	}
 }
 
@@ -404,6 +418,10 @@ func (g *group) currentStatus() GroupStatus {
 		Role:     g.role,
 		Sequence: g.stored.Config.Sequence,
 		Major:    g.in.cfg.Major,
+
+		IsOffline:       g.wasTakenOffline && g.stored.Latch == nil,
+		WasPrimary:      g.wasTakenOffline && g.wasPrimaryUntilOffline,
+		BlocksSuccessor: g.blocksSuccessor,
 	}
 	if g.role == RolePrimary {
 		status.PrimaryFor = g.in.now.Sub(g.roleSince)
@@ -478,6 +496,10 @@ func (g *group) handleNewLink(link *link) {
 	}
 
 	peer.link = link
+	if len(g.hung) > 0 { // The Hello has not told the role, because it did not know who would read it.
+		g.in.sendMessage(link, g.statusFor(link))
+	}
+
 	if st, ok := link.statusOfGroup(g.id()); ok {
 		g.handlePeerStatus(link, st)
 	}
@@ -504,6 +526,7 @@ func (g *group) handleLinkLost(link *link, number int, text string) {
 		}
 	}
 
+	g.releaseHeldCommits()
 	g.dialPeers()
 }
 
@@ -537,11 +560,34 @@ func (g *group) handlePeerStatus(link *link, status GroupStatus) {
 	}
 
 	if status.Role == RolePrimary {
-		if g.role == RolePrimary && status.Sequence > g.stored.Config.Sequence {
+		if g.role == RolePrimary && status.Sequence > g.stored.Config.Sequence && !g.ignoresSuccessor {
 			g.markSuperseded()
 		}
 
+		g.latchIfReturningEarly(peer)
 		g.considerFollowing(peer)
+	}
+
+	g.releaseHeldCommits()
+}
+
+// hasLinkedPeer reports whether a replica with a link says this about itself.
+func (g *group) hasLinkedPeer(says func(GroupStatus) bool) bool {
+	return slices.ContainsFunc(g.peers, func(p *peer) bool { return p.link != nil && p.hasStatus && says(p.status) })
+}
+
+// isHeldByOfflinePrimary reports whether commits wait under Readings.OfflinePrimaryHoldsCommits.
+func (g *group) isHeldByOfflinePrimary() bool {
+	return g.in.cfg.Readings.OfflinePrimaryHoldsCommits &&
+		g.hasLinkedPeer(func(status GroupStatus) bool { return status.WasPrimary })
+}
+
+// releaseHeldCommits acknowledges the commits that have waited only for an offline primary.
+func (g *group) releaseHeldCommits() {
+	if g.in.cfg.Readings.OfflinePrimaryHoldsCommits {
+		for _, member := range g.members {
+			member.acknowledgeCommits()
+		}
 	}
 }
 
@@ -610,7 +656,10 @@ func (g *group) removeFromInstance() {
 }
 
 func (g *group) stopTimers() {
-	for _, t := range []*timer{g.redialTimer, g.leaseTimer, g.handoverTimer, g.roleTimer, g.seekTimeout} {
+	for _, t := range []*timer{
+		g.redialTimer, g.leaseTimer, g.handoverTimer, g.roleTimer, g.seekTimeout, g.connecting.timer, g.offering.timer,
+		g.rejoinTimer,
+	} {
 		g.in.stopTimer(t)
 	}
 

@@ -107,7 +107,8 @@ func (g *group) hasQuorum(config *Configuration, proposal *proposal, required in
 
 	needed := voters/2 + 1
 	readings := &g.in.cfg.Readings
-	oneOfTwoSuffices := sync == 2 && voters == 2 && !readings.TwoReplicasNeedMajority
+	oneOfTwoSuffices := sync == 2 && voters == 2 && !readings.TwoReplicasNeedMajority &&
+		!g.awaitsLostSecondary(proposal)
 	oneOfThreeSuffices := sync == 3 && voters == 3 && readings.ThreeReplicasCommitAlone
 	mayCommitAlone := required == 0 && !witness
 
@@ -116,6 +117,21 @@ func (g *group) hasQuorum(config *Configuration, proposal *proposal, required in
 	}
 
 	return votes >= needed
+}
+
+// awaitsLostSecondary reports whether the proposal stops waiting for a copy whose replica stays synchronous. Under
+// Observed.PairAwaitsSecondary, the primary of two cannot decide that alone, except in its promotion.
+func (g *group) awaitsLostSecondary(proposal *proposal) bool {
+	if !g.in.cfg.Observed.PairAwaitsSecondary || g.pendingPromotion != 0 {
+		return false
+	}
+
+	return slices.ContainsFunc(proposal.config.Replicas, func(proposed Replica) bool {
+		old := g.committedConfig.replicaByID(proposed.ID)
+		losesMark := func(db GUID) bool { return g.memberByID(db) != nil && !proposed.isMarkedSynchronized(db) }
+
+		return old != nil && proposed.Availability == SynchronousCommit && slices.ContainsFunc(old.SyncDBs, losesMark)
+	})
 }
 
 // canCommit reports whether a proposal has a majority both of its own voters and of those of the last committed

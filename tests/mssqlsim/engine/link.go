@@ -25,11 +25,14 @@ type link struct {
 	sent             time.Time
 	received         time.Time
 	peerRestartCount int
-	lingers          bool // the end of the connection is not the end of the session
-	groups           []GroupStatus
-	pingTimer        *timer // keepalive
-	silenceTimer     *timer // silence
-	dialTimer        *timer
+	// peerProcessStarts counts the starts of the peer's process, as peerRestartCount does those of its endpoint.
+	peerProcessStarts int
+	lingers           bool // the end of the connection is not the end of the session
+	isPeerDead        bool // the connection has ended with its process, and the session goes on
+	groups            []GroupStatus
+	pingTimer         *timer // keepalive
+	silenceTimer      *timer // silence
+	dialTimer         *timer
 }
 
 // isReady reports whether both sides have introduced themselves.
@@ -167,7 +170,7 @@ func (in *Instance) LinkUp(now time.Time, id LinkID, peer []byte) {
 	l.up = true
 	l.since = in.now
 	l.received = in.now
-	in.sendMessage(l, in.newHello())
+	in.sendMessage(l, in.newHello(l))
 	in.watchLink(l)
 }
 
@@ -270,10 +273,10 @@ func (in *Instance) ownsCertificate(principal *Principal, cert *Certificate) boo
 	return false
 }
 
-func (in *Instance) newHello() Hello {
-	hello := Hello{Server: in.server.ServerName, Restarts: in.server.Endpoint.Restarts}
+func (in *Instance) newHello(link *link) Hello {
+	hello := Hello{Server: in.server.ServerName, Restarts: in.server.Endpoint.Restarts, Starts: in.server.Starts}
 	for _, g := range in.groups {
-		hello.Groups = append(hello.Groups, g.currentStatus())
+		hello.Groups = append(hello.Groups, g.statusFor(link))
 	}
 
 	return hello
@@ -286,6 +289,18 @@ func (in *Instance) LinkDown(now time.Time, id LinkID, text string) {
 	if l := in.linkByID(id); l != nil && !l.lingers {
 		in.dropLink(l, socketReset, orText(text, "An existing connection was forcibly closed by the remote host."))
 	}
+}
+
+// PeerDied is LinkDown for a link that the other side has not closed on purpose, as when its process was killed.
+func (in *Instance) PeerDied(now time.Time, id LinkID, text string) {
+	in.advanceTo(now)
+
+	if l := in.linkByID(id); l.isReady() && in.cfg.Readings.DeathIsSilent {
+		l.isPeerDead = true
+		return
+	}
+
+	in.LinkDown(now, id, text)
 }
 
 // dropLink ends a link and everything that used it.
@@ -491,7 +506,9 @@ func (in *Instance) handleHello(link *link, hello Hello) {
 	if old := in.linkTo(hello.Server); old != nil && old != link {
 		crossed := old.dialed != link.dialed && in.now.Sub(old.since) < 2*time.Second
 		smaller := foldName(in.server.ServerName) < foldName(hello.Server)
-		if crossed && old.dialed == smaller {
+
+		// The session of a peer that has died lasts until its time-out, even if the peer is back.
+		if old.isPeerDead || (crossed && old.dialed == smaller) {
 			in.closeLink(link, socketReset, "replaced")
 			return
 		}
@@ -503,6 +520,8 @@ func (in *Instance) handleHello(link *link, hello Hello) {
 
 	link.groups = slices.Clone(hello.Groups)
 	link.peerRestartCount = hello.Restarts
+	link.peerProcessStarts = hello.Starts
+
 	if in.isTransportStale(link) {
 		link.groups = nil
 	}
@@ -523,10 +542,9 @@ func (in *Instance) dialAll() {
 
 // broadcastStatus tells the group's peers the present status.
 func (g *group) broadcastStatus() {
-	status := g.currentStatus()
 	for _, link := range g.in.links {
 		if link.isReady() {
-			g.in.sendMessage(link, status)
+			g.in.sendMessage(link, g.statusFor(link))
 		}
 	}
 }

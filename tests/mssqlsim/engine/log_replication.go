@@ -254,7 +254,7 @@ func (m *member) quorumProgress() (hardened LSN, synchronized int) {
 func (m *member) acknowledgeCommits() {
 	group := m.group
 	db := m.db
-	if db == nil || len(db.pendingCommits) == 0 || !group.isEstablishedPrimary() {
+	if db == nil || len(db.pendingCommits) == 0 || !group.isEstablishedPrimary() || group.isHeldByOfflinePrimary() {
 		return
 	}
 

@@ -513,6 +513,11 @@ func (m *member) acquireCopy() {
 	}
 
 	if db := in.databaseByName(m.name); db != nil {
+		if db.state.PartlySeeded { // SQL Server neither continues that seeding, nor reports it.
+			m.seedingFailed = true
+			return
+		}
+
 		isFullyRestored := db.state.Restoring && !db.state.Interrupted && !db.hasTransfer(anyTransfer)
 		isFreeToJoin := !db.state.Removed && db.member == nil
 		wouldBeRefused := in.faults.logTaken || m.joinRefused

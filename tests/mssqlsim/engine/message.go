@@ -6,6 +6,7 @@ import "time"
 type Hello struct {
 	Server   string
 	Restarts int // of the sender's endpoint
+	Starts   int // of the sender's process
 	Groups   []GroupStatus
 }
 
@@ -20,6 +21,11 @@ type GroupStatus struct {
 	Ready      bool          // PRIMARY and its databases ONLINE
 	Gone       bool          // the sender has no replica of the group any more
 	Major      int           // of the sender
+	// IsOffline is true after OFFLINE, and WasPrimary if that has ended the role PRIMARY.
+	IsOffline  bool `json:",omitempty"`
+	WasPrimary bool `json:",omitempty"`
+	// BlocksSuccessor is true for a primary that keeps the databases of the next one closed.
+	BlocksSuccessor bool `json:",omitempty"`
 }
 
 // Ping keeps a quiet link alive.
@@ -51,6 +57,8 @@ type Attach struct {
 	Sequence int64
 	Explicit bool // told to by SET (ROLE = SECONDARY) or JOIN
 	Copies   []CopyState
+	// CatchUp is how long the primary lists the copies of a returning replica as seedings, or 0.
+	CatchUp time.Duration `json:",omitempty"`
 }
 
 // CopyState describes a secondary's copy of a database.

@@ -87,6 +87,24 @@ type Readings struct {
 	// BystandersStay means that a secondary that had no part in a change of the primary goes on calling the old one
 	// until SET (ROLE = SECONDARY). Seen with CLUSTER_TYPE = NONE.
 	BystandersStay bool
+	// BystandersShownConnected means that both ends show such a secondary as CONNECTED once the new primary has
+	// connected. With BystandersVote it also votes on the configuration (FG 17.2).
+	BystandersShownConnected, BystandersVote bool
+	// DeathIsSilent means that the peers of a killed server notice nothing before the session time-out (FG 17.1).
+	DeathIsSilent bool
+	// LateReseatIsKept means that SET (ROLE = SECONDARY) is lost only in the first moments of a new primary. A later
+	// one without a connection takes effect when that comes (FG 17.3).
+	LateReseatIsKept bool
+	// ReseatRestartsReturn means that SET (ROLE = SECONDARY) makes a slow return start over (FG 17.6).
+	ReseatRestartsReturn bool
+	// RejoinsAfter is when a restarted replica that is still RESOLVING follows a primary by itself; 0 is never.
+	// OfflineRejoinsAfter is the same for one that was taken offline (FG 17.8).
+	RejoinsAfter, OfflineRejoinsAfter time.Duration
+	// OfflinePrimaryHoldsCommits means that a new primary acknowledges nothing while its predecessor is connected and
+	// offline (FG 17.9).
+	OfflinePrimaryHoldsCommits bool
+	// CleanStopSuspends means that a clean stop suspends all copies, and not only keeps a suspension (FG 17.13).
+	CleanStopSuspends bool
 	// DatabasesAwaitSecondary keeps the databases of a new primary RECOVERING until a secondary has connected, if
 	// commits required one at the promotion.
 	DatabasesAwaitSecondary bool

@@ -3,11 +3,15 @@ package engine
 // revertsAfter returns the position for CopyState.RevertsAfter, or 0 if the copy need not revert. A copy with an
 // interrupted transaction must always revert, because it has pages that no other replica has.
 func (m *member) revertsAfter() LSN {
+	cfg := &m.group.in.cfg
+
 	switch db := m.db; {
-	case m.group.in.cfg.Timings.UndoGigabyte == 0 || m.reverted:
+	case (cfg.Timings.UndoGigabyte == 0 && cfg.Observed.Reverting == 0) || m.reverted:
 		return 0
 	case db.state.Uncommitted > 0 || db.state.Reverting:
 		return db.nextLSN
+	case cfg.Observed.Reverting > 0:
+		return db.endLSN
 	default:
 		return db.lastLoadLSN
 	}
@@ -27,7 +31,8 @@ func (m *member) startReverting(common LSN) {
 
 	in.setState(db, func(st *DatabaseState) { st.Reverting = true })
 	bytes := max(db.state.Uncommitted, declaredBytes(db.log[db.log.indexAfter(common):]))
-	m.reverting = in.startTask(bytes, timeFor(bytes, in.cfg.Timings.UndoGigabyte), func() {
+	takes := max(timeFor(bytes, in.cfg.Timings.UndoGigabyte), in.cfg.Observed.Reverting)
+	m.reverting = in.startTask(bytes, takes, func() {
 		m.reverted = true
 		m.awaitsPlan = true
 		in.sendMessage(group.upstream.link, CopyReady{Group: group.id(), Copy: m.describeCopy()})

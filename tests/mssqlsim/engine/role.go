@@ -64,6 +64,10 @@ func (m *member) checkAccess(session *session, write bool) error {
 			return readOnlyError(m.db, 2)
 		}
 	case RolePrimary:
+		if group.in.now.Before(group.opensAt) {
+			return notInRoleError(name)
+		}
+
 		if group.isShutOutByLease(session) || m.lacksCommitQuorum() {
 			return lacksQuorumError(name)
 		}
@@ -177,6 +181,11 @@ func (g *group) cancelRoleChanges() {
 	g.handoverTimer = nil
 	g.leaseTimer = nil
 	g.failingOver = false
+	in.stopTimer(g.connecting.timer)
+	g.hung = nil
+	g.ignoresSuccessor = false
+	g.blocksSuccessor = false
+	g.ownRowLagsUntil = time.Time{}
 	g.stopSeekingPrimary(seekFailed)
 	in.stopTimer(g.redialTimer)
 	g.redialTimer = nil
@@ -354,6 +363,9 @@ func (g *group) becomePrimary(cause promotionCause) {
 	g.setRole(RolePrimary, "PRIMARY_PENDING", "PRIMARY_NORMAL")
 
 	g.knownPrimary = in.server.ServerName
+	g.isReturning = false
+	g.beginConnecting()
+
 	if g.stored.Latch != nil {
 		g.updateStored(func(st *GroupState) { st.Latch = nil })
 	}
@@ -403,17 +415,20 @@ func (g *group) becomePrimary(cause promotionCause) {
 }
 
 // openDatabasesLater ends the recovery of a new primary's databases when its time is over. With needsSecondary, the
-// recovery lasts until a secondary follows.
+// recovery lasts until a secondary follows. It also lasts while the old primary blocks it.
 func (g *group) openDatabasesLater(needsSecondary bool) {
 	in := g.in
 
 	g.roleTimer = in.runAfter(in.cfg.Timings.Recovery, func() {
-		if needsSecondary && !slices.ContainsFunc(g.peers, func(p *peer) bool { return p.attached }) {
+		lacksSecondary := needsSecondary && !slices.ContainsFunc(g.peers, func(p *peer) bool { return p.attached })
+		if lacksSecondary || g.hasLinkedPeer(func(status GroupStatus) bool { return status.BlocksSuccessor }) {
 			g.openDatabasesLater(needsSecondary)
 			return
 		}
 
 		g.roleTimer = nil
+		g.opensAt = in.now.Add(in.cfg.Observed.Opening)
+
 		for _, member := range g.members {
 			if member.db != nil && !member.db.recovery.isRunning() {
 				member.db.recovering = false

@@ -20,6 +20,10 @@ type seedJob struct {
 	timer   *timer
 	// image is what the copy gets, once the seeding no longer keeps the primary's log.
 	image *Image
+	// partialCopy is the database that the seeding writes on the secondary, or nil.
+	partialCopy *database
+	// staysListed keeps the primary's row open after the secondary is lost.
+	staysListed bool
 }
 
 const (
@@ -142,7 +146,7 @@ func (m *member) endStaleSeeding() {
 	}
 
 	if job.hung && (job.peer == m.group.upstream || m.group.localReplica().SeedGeneration != m.seedGeneration) {
-		m.incomingSeed = nil
+		m.endIncomingSeeding()
 		m.group.in.closeSeedingRow(job.row, seedOnTarget+seedCanceled)
 	} else if job.running && m.group.localReplica().SeedGeneration != m.seedGeneration {
 		m.stopSeeding(seedCanceled)
@@ -168,6 +172,8 @@ func (g *group) handleSeedRequest(peer *peer, request SeedRequest) {
 	}
 
 	member.cancelSeedingsTo(peer)
+	member.closeLostSeedingRows(peer)
+
 	job := &seedJob{
 		member:    member,
 		operation: request.Operation,
@@ -288,7 +294,7 @@ func (j *seedJob) finishOnPrimary(code int) {
 	in.stopTimer(j.timer)
 	member.outgoingSeeds = slices.DeleteFunc(member.outgoingSeeds, func(x *seedJob) bool { return x == j })
 
-	if !j.row.CompletionTime.OK {
+	if !j.row.CompletionTime.OK && !j.staysListed {
 		in.closeSeedingRow(j.row, code)
 	}
 
@@ -301,9 +307,25 @@ func (j *seedJob) finishOnPrimary(code int) {
 func (m *member) cancelSeedingsTo(peer *peer) {
 	for _, job := range slices.Clone(m.outgoingSeeds) {
 		if job.peer == peer {
+			job.staysListed = peer.link == nil && m.group.in.happens(m.group.in.cfg.Observed.LostSeedingsListed)
+			if job.staysListed {
+				m.lostSeedings = append(m.lostSeedings, job)
+			}
+
 			job.finishOnPrimary(seedOnSource + seedTransportFailure)
 		}
 	}
+}
+
+// closeLostSeedingRows ends the seedings to a peer that the primary has only kept listing.
+func (m *member) closeLostSeedingRows(peer *peer) {
+	m.lostSeedings = slices.DeleteFunc(m.lostSeedings, func(job *seedJob) bool {
+		if job.peer == peer {
+			m.group.in.closeSeedingRow(job.row, seedOnSource+seedCanceled)
+		}
+
+		return job.peer == peer
+	})
 }
 
 // stopSeeding cancels all seedings of the database here: as secondary or as primary.
@@ -321,7 +343,7 @@ func (m *member) stopSeeding(code int) {
 	}
 
 	if job := m.incomingSeed; job != nil {
-		m.incomingSeed = nil
+		m.endIncomingSeeding()
 
 		if !job.row.CompletionTime.OK {
 			in.closeSeedingRow(job.row, seedOnTarget+code)
@@ -370,7 +392,7 @@ func (g *group) handleSeedFailed(peer *peer, failure SeedFailed) {
 	}
 
 	if job := member.incomingSeed; job != nil && job.operation == failure.Operation {
-		member.incomingSeed = nil
+		member.endIncomingSeeding()
 		g.in.closeSeedingRow(job.row, seedOnTarget+failure.Code)
 
 		switch failure.Code {
@@ -411,10 +433,12 @@ func (g *group) handleSeedProgress(peer *peer, progress SeedProgress) {
 		job.started = g.in.wallNow()
 		job.row.CurrentState = "SEEDING"
 		job.row.PerformedSeeding = true
+		job.createPartialCopy()
 	}
 
 	job.done = progress.Transferred
 	job.total = progress.Total
+	job.exitIfSeedingLacksMemory()
 }
 
 // handleSeedImage installs the copy and lets it catch up.
@@ -428,7 +452,7 @@ func (g *group) handleSeedImage(peer *peer, seeded SeedImage) {
 	}
 
 	job := member.incomingSeed
-	member.incomingSeed = nil
+	member.endIncomingSeeding()
 	if in.databaseByName(member.name) != nil {
 		in.closeSeedingRow(job.row, seedOnTarget+seedNameTaken)
 		member.seedingFailed = true

@@ -421,6 +421,10 @@ func (in *Instance) stopServer(nowait bool) {
 			if db.state.RedoAfter != 0 && in.redoQueueBytes(db) == 0 {
 				in.setState(db, func(st *DatabaseState) { st.RedoAfter = 0 })
 			}
+
+			if db.member != nil && !db.state.Suspended && in.cfg.Readings.CleanStopSuspends {
+				in.setState(db, func(st *DatabaseState) { st.Suspended, st.Suspend = true, suspendRestart })
+			}
 		}
 
 		for _, g := range in.groups {

@@ -19,6 +19,11 @@ func (t *Timings) Set(name, value string) error {
 	return setNamed(reflect.ValueOf(t).Elem(), name, value)
 }
 
+// Set changes a value by its name, which is compared without case.
+func (o *Observed) Set(name, value string) error {
+	return setNamed(reflect.ValueOf(o).Elem(), name, value)
+}
+
 func setNamed(fields reflect.Value, name, value string) error {
 	f := fields.FieldByNameFunc(func(s string) bool { return strings.EqualFold(s, name) })
 	if !f.IsValid() {
@@ -37,6 +42,11 @@ func setField(f reflect.Value, value string) error {
 	case *bool:
 		b, err := strconv.ParseBool(value)
 		*x = b
+
+		return err
+	case *int, *Percent:
+		n, err := strconv.ParseUint(value, 10, 31)
+		f.SetInt(int64(n))
 
 		return err
 	case *time.Duration:

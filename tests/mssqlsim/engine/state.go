@@ -94,6 +94,8 @@ type DatabaseState struct {
 	BackupMarks
 	Restored    bool `json:",omitempty"` // RESTORE has made it RESTORING
 	Interrupted bool `json:",omitempty"` // the restore of its full backup has not ended
+	// PartlySeeded is true for what a seeding has written so far.
+	PartlySeeded bool `json:",omitempty"`
 	// Point is the time up to which the database is restored, in the time zone of STOPAT.
 	Point        time.Time `json:",omitzero"`
 	Mixed        bool      `json:",omitempty"` // restored from the logs of two primaries that disagree

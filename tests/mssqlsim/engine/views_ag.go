@@ -179,6 +179,8 @@ func (m *member) syncState(peer *peer) uint8 {
 			switch {
 			case m.reverting.isRunning() || m.reverted:
 				return syncReverting
+			case group.describesOldPrimary() && !m.db.state.Suspended:
+				return syncSynchronizing
 			case !group.attached || !m.live || m.db.state.Suspended:
 				return syncNone
 			case m.undoTo != 0:
@@ -370,7 +372,7 @@ func (g *group) localReplicaRow(replica *Replica) ReplicaStateRow {
 		row.ConnectedStateDesc = Opt[string]{}
 	}
 
-	if g.role == RoleSecondary && !g.attached {
+	if g.role == RoleSecondary && !g.showsItselfConnected() {
 		row.ConnectedState = Some(uint8(0))
 		row.ConnectedStateDesc = Some("DISCONNECTED")
 		for _, p := range g.peers {
@@ -400,7 +402,7 @@ func (g *group) remoteReplicaRow(replica *Replica, peer *peer) ReplicaStateRow {
 	row.SynchronizationDesc = Some(healthNames[health])
 
 	connected := uint8(0)
-	if peer.attached {
+	if g.isShownConnected(peer) {
 		connected = 1
 	}
 
@@ -410,7 +412,7 @@ func (g *group) remoteReplicaRow(replica *Replica, peer *peer) ReplicaStateRow {
 	role := RoleSecondary
 
 	saysResolving := peer.link != nil && peer.hasStatus && peer.status.Role == RoleResolving
-	if !peer.attached && saysResolving {
+	if connected == 0 && saysResolving {
 		role = RoleResolving
 	}
 

@@ -2,6 +2,7 @@ package image
 
 import (
 	"io/fs"
+	"slices"
 	"strings"
 )
 
@@ -78,6 +79,26 @@ func Simulator(f SimulatorFiles, tags ...string) Options {
 			"org.opencontainers.image.description": "simulated SQL Server, for tests only",
 		},
 	}
+}
+
+// AsObserved changes an image of [Simulator] to do what real servers were seen to do. list is the value of
+// MSSQLSIM_OBSERVED, and "" changes nothing. If there is a shell, the first process is a script that ignores SIGTERM
+// (FG 17.18).
+func (o Options) AsObserved(list string) Options {
+	const launcher = "/opt/mssql/bin/launch_sqlservr.sh"
+
+	if list == "" {
+		return o
+	}
+
+	o.Env = append(o.Env, "MSSQLSIM_OBSERVED="+list)
+
+	if slices.ContainsFunc(o.Files, func(f File) bool { return f.Path == "/bin/sh" }) {
+		o.Files = append(o.Files, File{Path: launcher, Content: []byte("#!/bin/sh\n\"$@\" &\nwait $!\n"), Mode: 0o755})
+		o.Entrypoint = []string{launcher}
+	}
+
+	return o
 }
 
 // shellFiles returns busybox with links for its commands, and stand-ins for bash and pgrep.

@@ -91,7 +91,7 @@ type link struct {
 	conn   net.Conn // nil while dialling
 	cancel context.CancelFunc
 	out    sendQueue
-	// lingers is set once the final message of a clean stop is queued. The link then gets lingerTimeout to send it.
+	// lingers is set once the final message is queued. The link then gets lingerTimeout to send it.
 	lingers atomic.Bool
 }
 
@@ -383,13 +383,21 @@ func (t *transport) serveLink(ctx context.Context, l *link, peerCert []byte) {
 	t.removeLink(l)
 
 	if ctx.Err() == nil { // The engine needs no report of a link that it has closed itself.
+		tell := (*engine.Instance).PeerDied
+		if errors.Is(err, errClosedOnPurpose) {
+			tell = (*engine.Instance).LinkDown
+		}
+
 		_, text := osError(err)
-		t.host.doWithoutWaiting(func(now time.Time, in *engine.Instance) { in.LinkDown(now, l.id, text) })
+		t.host.doWithoutWaiting(func(now time.Time, in *engine.Instance) { tell(in, now, l.id, text) })
 	}
 }
 
+// errClosedOnPurpose ends a link that the peer's engine has closed.
+var errClosedOnPurpose = fmt.Errorf("the peer has closed the link: %w", io.EOF)
+
 // readMessages passes the peer's messages to the engine until the link fails. Each has a prefix of four bytes with its
-// length.
+// length. An empty one is the last.
 func (t *transport) readMessages(l *link) error {
 	in := bufio.NewReaderSize(l.conn, 64<<10)
 	var header [4]byte
@@ -399,6 +407,10 @@ func (t *transport) readMessages(l *link) error {
 		}
 
 		n := binary.LittleEndian.Uint32(header[:])
+		if n == 0 {
+			return errClosedOnPurpose
+		}
+
 		if n > maxEndpointFrame {
 			return fmt.Errorf("message of %d bytes from a peer", n)
 		}
@@ -485,7 +497,7 @@ func (t *transport) queueMessage(e engine.Send) {
 	l.out.push(b)
 }
 
-// closeLink closes a link at the engine's request. Queued messages may be lost, unless the link lingers.
+// closeLink closes a link at the engine's request, and tells the peer that this is no crash.
 func (t *transport) closeLink(e engine.CloseLink) {
 	t.mu.Lock()
 	l := t.links[e.Link]
@@ -493,6 +505,8 @@ func (t *transport) closeLink(e engine.CloseLink) {
 	t.mu.Unlock()
 
 	if l != nil {
+		l.lingers.Store(true)
+		l.out.push(nil)
 		l.cancel()
 	}
 }

@@ -83,12 +83,13 @@ func run(args []string, out io.Writer) error {
 		fs.StringVar(&f.SQLServr, "sqlservr", "", "the simulated sqlservr")
 		fs.StringVar(&f.SQLCmd, "sqlcmd", "", "the sqlcmd stand-in")
 		fs.StringVar(&f.BusyBox, "busybox", "/bin/busybox", "a static busybox")
+		observed := fs.String("observed", "", "the value of MSSQLSIM_OBSERVED in the image")
 
 		if err := fs.Parse(args[1:]); err != nil {
 			return err
 		}
 
-		return writeImage(*target, image.Simulator(f, image.ServerTag))
+		return writeImage(*target, image.Simulator(f, image.ServerTag).AsObserved(*observed))
 	case "store":
 		binary := fs.String("binary", "", "the S3 server of the demo")
 		if err := fs.Parse(args[1:]); err != nil {

@@ -317,6 +317,8 @@ func serverConfig(s *settings, name string, cert tls.Certificate, log io.Writer)
 			SingleUser:      s.singleUser,
 			Readings:        s.readings,
 			Timings:         s.timings,
+			Observed:        s.observed,
+			SpareMemoryMB:   new(s.memoryMB - limit),
 			TimeZone:        time.Local,
 		},
 	}

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io/fs"
 	"maps"
+	"math/rand/v2"
 	"os"
 	"path/filepath"
 	"slices"
@@ -62,6 +63,7 @@ type settings struct {
 	refusedText  string
 	timings      engine.Timings
 	readings     engine.Readings
+	observed     engine.Observed
 	traceFlags   []string
 	printVersion bool
 
@@ -177,7 +179,6 @@ func readSettings(args, environ []string, now time.Time, seen fs.FS) (settings, 
 	s.printInfo = env["PAL_PROGRAM_INFO"] == "1"
 	s.scriptFails = env["MSSQLSIM_SCRIPT_FAILS"] == "1"
 	s.noOlderBuild = env["MSSQLSIM_NO_OLDER_BUILD"] == "1"
-	s.startTime = r.getSeconds("MSSQLSIM_START_SECONDS", time.Second)
 	s.stopTime = r.getSeconds("MSSQLSIM_STOP_SECONDS", 0)
 	s.setupTime = r.getSeconds("MSSQLSIM_SETUP_SECONDS", 300*time.Millisecond)
 	s.scriptTime = r.getSeconds("MSSQLSIM_SCRIPT_SECONDS", 300*time.Millisecond)
@@ -200,11 +201,33 @@ func readSettings(args, environ []string, now time.Time, seen fs.FS) (settings, 
 		s.readings, r.err = readings.Of(seen, s.major)
 	}
 
+	s.startTime = time.Second
+	if list := env["MSSQLSIM_OBSERVED"]; list != "" && r.err == nil {
+		r.err = s.behaveAsObserved(list)
+	}
+
+	s.startTime = r.getSeconds("MSSQLSIM_START_SECONDS", s.startTime)
+
 	if r.err == nil {
 		r.err = applyAssignments("MSSQLSIM_READINGS", env["MSSQLSIM_READINGS"], &s.readings)
 	}
 
 	return s, r.err
+}
+
+// behaveAsObserved turns on what real servers were seen to do. list is "1", or sets single values.
+func (s *settings) behaveAsObserved(list string) error {
+	s.observed = engine.TypicalObserved()
+	s.readings = s.readings.AsObserved()
+
+	random := rand.New(rand.NewPCG(s.seed, 0)) //nolint:gosec // a simulated delay
+	s.startTime = engine.ShortestStart + time.Duration(random.Int64N(int64(engine.LongestStart-engine.ShortestStart)))
+
+	if list == "1" {
+		return nil
+	}
+
+	return applyAssignments("MSSQLSIM_OBSERVED", list, &s.observed)
 }
 
 func isTrue(s string) bool {
