@@ -319,6 +319,9 @@ func (b *Bench) Restart(i int) {
 	b.WaitForLogins(i)
 }
 
+// endpointName is the name of each server's mirroring endpoint.
+const endpointName = "mirroring"
+
 // certificateOf names a server's certificate, and the login that its peers make from it.
 func certificateOf(s Server) string { return "c-" + s.Name() }
 
@@ -337,7 +340,7 @@ func (b *Bench) prepareServers() {
 		r := b.TryAs(i, productLogin, productPassword,
 			tsql.CreateCertificate(certificate(i), s.Name(), now.AddDate(0, 0, -2), now.AddDate(10, 0, 0)),
 			tsql.CreateEndpoint(tsql.Endpoint{
-				Name:        "mirroring",
+				Name:        endpointName,
 				Port:        s.EndpointPort(),
 				Certificate: certificate(i),
 				Witness:     isExpress,

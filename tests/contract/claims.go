@@ -18,6 +18,10 @@ func Topics() []Topic {
 		{Name: "Who must answer before a commit is acknowledged", Claims: commitClaims()},
 		{Name: "Roles, leases and links", Claims: roleClaims()},
 		{
+			Name:   "What other operators have seen",
+			Claims: slices.Concat(followingClaims(), returningClaims(), interruptionClaims()),
+		},
+		{
 			Name: "Backup, restore and databases that join",
 			Claims: slices.Concat(backupClaims(), restoreClaims(), backupSetClaims(), groupBackupClaims(),
 				importClaims(), damageClaims()),
