@@ -101,7 +101,7 @@ func followingClaims() []Claim {
 		}),
 		{
 			ID:      "bystander-holds-commits",
-			Says:    "After a crash, a required secondary gets no log from the new primary before SET (ROLE = SECONDARY)",
+			Says:    "After a crash, a secondary gets no log from the new primary before SET (ROLE = SECONDARY)",
 			Source:  "FG 17.2",
 			Servers: 3,
 			Env:     observed(""),

@@ -86,7 +86,7 @@ func returningClaims() []Claim {
 		}),
 		{
 			ID:       "early-return-latches",
-			Says:     "Does a former primary that returns to a new one get 41104 until OFFLINE and both endpoints restart?",
+			Says:     "Does an early return of a former primary get 41104 until OFFLINE and two endpoint restarts?",
 			Source:   "FG 17.7",
 			Servers:  3,
 			Timeout:  4 * time.Minute,

@@ -54,10 +54,11 @@ func (g *group) connectAfter(takes time.Duration, first func()) {
 func (g *group) hangConnections() {
 	for _, peer := range g.peers {
 		if link := peer.link; link != nil && !link.isPeerDead {
-			g.hung = append(
-				g.hung,
-				hungConnection{link.server, g.in.server.Endpoint.Restarts, link.peerEndpointStarts()},
-			)
+			g.hung = append(g.hung, hungConnection{
+				server:     link.server,
+				ownStarts:  g.in.server.Endpoint.Restarts,
+				peerStarts: link.peerEndpointStarts(),
+			})
 		}
 	}
 }
@@ -102,7 +103,7 @@ func (g *group) connectedPrimary() (newest *peer) {
 	return newest
 }
 
-// isShownConnected reports whether this replica shows a peer as CONNECTED, which that can be without following.
+// isShownConnected reports whether this replica shows a peer as CONNECTED. The peer need not follow it for that.
 func (g *group) isShownConnected(peer *peer) bool {
 	if peer.attached {
 		return true

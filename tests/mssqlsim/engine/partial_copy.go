@@ -50,7 +50,8 @@ func (in *Instance) isBeingSeeded(db *database) bool {
 func (j *seedJob) exitIfSeedingLacksMemory() {
 	in := j.member.group.in
 
-	lacksMemory := in.cfg.SpareMemoryMB != nil && *in.cfg.SpareMemoryMB < in.cfg.Observed.SeedingMemoryMB
+	// The server's own limit can exceed the container's, which leaves nothing to spare.
+	lacksMemory := in.cfg.SpareMemoryMB != nil && max(*in.cfg.SpareMemoryMB, 0) < in.cfg.Observed.SeedingMemoryMB
 	if !lacksMemory || j.total < largeSeeding || 2*j.done < j.total || in.exited {
 		return
 	}
