@@ -43,6 +43,7 @@ func TestFailedAttempts_EndWithTheirCause(t *testing.T) {
 			}
 
 			w.policy.Replicas, w.servers = replicas, servers
+
 			w.policy.Databases = []string{"app"}
 			w.fault = func(_ int, what string) faultKind {
 				if strings.Contains(what, test.refused) {

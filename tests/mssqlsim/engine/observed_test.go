@@ -264,6 +264,7 @@ func TestObserved_ReplicasAreSlowToReturn(t *testing.T) {
 			set:  slowReturns,
 			seen: func(t *testing.T, set func(*engine.Config)) bool {
 				a, d := returned(t, set)
+
 				return !a.hasSynchronized(d, 59*time.Second) && a.showsConnected(d) &&
 					a.hasSynchronized(d, 17*time.Second)
 			},

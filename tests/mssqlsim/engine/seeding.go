@@ -453,6 +453,7 @@ func (g *group) handleSeedImage(peer *peer, seeded SeedImage) {
 
 	job := member.incomingSeed
 	member.endIncomingSeeding()
+
 	if in.databaseByName(member.name) != nil {
 		in.closeSeedingRow(job.row, seedOnTarget+seedNameTaken)
 		member.seedingFailed = true
