@@ -65,9 +65,15 @@ func (s Server) createInstance(edition, image string) string {
 	return s.Create("instance") + " --edition " + quoteWord(edition) + " --image " + Quote(image)
 }
 
-// StandbyName suggests a name for the standby of a server, such as demo-dr for demo.
+// StandbyName suggests a name for the standby of a server, such as demo-dr for demo. A source with a short name gets a
+// short one. The result must not change, or a manifest that is printed again would create a second standby.
 func StandbyName(source string) string {
-	const maxName = 50
+	const maxShortName, maxLongName = 13, 50
+
+	maxName := maxLongName
+	if len(source) <= maxShortName {
+		maxName = maxShortName
+	}
 
 	stem := strings.TrimRight(source[:min(len(source), maxName-len("-dr"))], "-")
 	if source == stem+"-dr" { // The standby must not get the name of its source.
