@@ -94,7 +94,9 @@ func (g *group) statusFor(link *link) GroupStatus {
 // connectedPrimary returns the newest primary that has connected to this replica, or nil.
 func (g *group) connectedPrimary() (newest *peer) {
 	for _, peer := range g.peers {
-		isConnected := peer.link != nil && !peer.link.isPeerDead && peer.hasStatus && peer.status.Role == RolePrimary
+		isAlive := peer.link != nil && !peer.link.isPeerDead
+
+		isConnected := isAlive && peer.hasStatus && peer.status.Role == RolePrimary
 		if isConnected && (newest == nil || peer.status.Sequence > newest.status.Sequence) {
 			newest = peer
 		}
@@ -109,7 +111,8 @@ func (g *group) isShownConnected(peer *peer) bool {
 		return true
 	}
 
-	if g.role != RolePrimary || peer.link == nil || !peer.hasStatus || !g.hasConnectedOver(peer.link) {
+	isLinked := peer.link != nil && peer.hasStatus
+	if g.role != RolePrimary || !isLinked || !g.hasConnectedOver(peer.link) {
 		return false
 	}
 

@@ -505,3 +505,12 @@ func TestObserved_SomeLossesNeedMoreThanPatience(t *testing.T) {
 		},
 	})
 }
+
+func TestSeeding_NeedsNoSpareMemoryByDefault(t *testing.T) {
+	t.Parallel()
+
+	_, a, d := whileSeeding(t, func(c *engine.Config) { c.SpareMemoryMB = new(-1) })
+	if !a.hasSynchronized(d, time.Minute) {
+		t.Error("a memory limit above the container's has ended the seeding")
+	}
+}

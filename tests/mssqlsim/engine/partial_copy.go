@@ -52,7 +52,9 @@ func (j *seedJob) exitIfSeedingLacksMemory() {
 
 	// The server's own limit can exceed the container's, which leaves nothing to spare.
 	lacksMemory := in.cfg.SpareMemoryMB != nil && max(*in.cfg.SpareMemoryMB, 0) < in.cfg.Observed.SeedingMemoryMB
-	if !lacksMemory || j.total < largeSeeding || 2*j.done < j.total || in.exited {
+
+	isHalfwayThroughLarge := j.total >= largeSeeding && 2*j.done >= j.total
+	if !lacksMemory || !isHalfwayThroughLarge || in.exited {
 		return
 	}
 

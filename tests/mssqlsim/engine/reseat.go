@@ -91,7 +91,9 @@ func (g *group) latchIfReturningEarly(primary *peer) {
 	g.hasMetPrimary = true
 
 	isFormerPrimary := !g.hasHadRole && g.stored.LastRole == RolePrimary && !g.failingOver
-	if !isFirstMeeting || !isFormerPrimary || g.stored.Latch != nil || primary.status.PrimaryFor >= youngPrimary {
+
+	isTooEarly := isFirstMeeting && primary.status.PrimaryFor < youngPrimary
+	if !isTooEarly || !isFormerPrimary || g.stored.Latch != nil {
 		return
 	}
 
