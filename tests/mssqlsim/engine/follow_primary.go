@@ -60,9 +60,11 @@ func (g *group) newAttach(primary *peer) Attach {
 		Sequence: g.stored.Config.Sequence,
 		Explicit: g.seeksPrimary,
 		CatchUp:  g.catchUp,
+
+		WithholdsCopies: g.withholdsCopiesFrom(primary),
 	}
 	for _, member := range g.members {
-		if member.db != nil && member.db.content != nil && !g.withholdsCopiesFrom(primary) {
+		if member.db != nil && member.db.content != nil && !request.WithholdsCopies {
 			request.Copies = append(request.Copies, member.describeCopy())
 		}
 	}
@@ -118,6 +120,7 @@ func (g *group) handleAttach(peer *peer, request Attach) {
 
 	isNewFollower := !peer.attached
 	peer.attached = true
+	peer.withholdsCopies = request.WithholdsCopies
 	peer.ackedSequence = 0
 	peer.errLoggedAt = g.in.now.Add(-1)
 	plans := make([]Plan, 0, len(request.Copies))

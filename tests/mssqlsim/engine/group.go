@@ -92,6 +92,8 @@ type peer struct {
 	statusAt  time.Time
 	hasStatus bool // status was ever received
 	attached  bool // follows this primary
+	// withholdsCopies is that of its last [Attach].
+	withholdsCopies bool
 	// ackedSequence is the newest version of the configuration that the peer has persisted.
 	ackedSequence int64
 	copies        []*trackedCopy // by member

@@ -79,6 +79,8 @@ func (c *Configuration) countVoters() (all, sync int, witness bool) {
 // required is REQUIRED_SYNCHRONIZED_SECONDARIES_TO_COMMIT. If it is 0, the primary of a small group may commit alone.
 func (g *group) hasQuorum(config *Configuration, proposal *proposal, required int) bool {
 	voters, sync, witness := config.countVoters()
+	pairWaits := sync == 2 && voters == 2 && g.awaitsLostSecondary(proposal)
+
 	votes := 0
 	for i := range config.Replicas {
 		replica := &config.Replicas[i]
@@ -100,15 +102,19 @@ func (g *group) hasQuorum(config *Configuration, proposal *proposal, required in
 			continue
 		}
 
-		if x := g.peerByID(replica.ID); x != nil && x.ackedSequence >= proposal.config.Sequence {
+		x := g.peerByID(replica.ID)
+		if x == nil || (pairWaits && x.withholdsCopies) {
+			continue
+		}
+
+		if x.ackedSequence >= proposal.config.Sequence {
 			votes++
 		}
 	}
 
 	needed := voters/2 + 1
 	readings := &g.in.cfg.Readings
-	oneOfTwoSuffices := sync == 2 && voters == 2 && !readings.TwoReplicasNeedMajority &&
-		!g.awaitsLostSecondary(proposal)
+	oneOfTwoSuffices := sync == 2 && voters == 2 && !readings.TwoReplicasNeedMajority && !pairWaits
 	oneOfThreeSuffices := sync == 3 && voters == 3 && readings.ThreeReplicasCommitAlone
 	mayCommitAlone := required == 0 && !witness
 
@@ -120,7 +126,8 @@ func (g *group) hasQuorum(config *Configuration, proposal *proposal, required in
 }
 
 // awaitsLostSecondary reports whether the proposal stops waiting for a copy whose replica stays synchronous. Under
-// Observed.PairAwaitsSecondary, the primary of two cannot decide that alone, except in its promotion.
+// Observed.PairAwaitsSecondary, the primary of two cannot decide that, except in its promotion, until the secondary is
+// back with its copies.
 func (g *group) awaitsLostSecondary(proposal *proposal) bool {
 	if !g.in.cfg.Observed.PairAwaitsSecondary || g.pendingPromotion != 0 {
 		return false

@@ -59,6 +59,8 @@ type Attach struct {
 	Copies   []CopyState
 	// CatchUp is how long the primary lists the copies of a returning replica as seedings, or 0.
 	CatchUp time.Duration `json:",omitempty"`
+	// WithholdsCopies is true if the replica will offer its copies later.
+	WithholdsCopies bool `json:",omitempty"`
 }
 
 // CopyState describes a secondary's copy of a database.

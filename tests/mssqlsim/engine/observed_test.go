@@ -478,6 +478,23 @@ func TestObserved_SomeLossesNeedMoreThanPatience(t *testing.T) {
 			},
 		},
 		{
+			name: "the primary of a pair also waits while its secondary is slow to return",
+			set:  func(c *engine.Config) { c.Observed.PairAwaitsSecondary = true },
+			seen: func(t *testing.T, set func(*engine.Config)) bool {
+				slow := func(c *engine.Config) { needsReseats(c); c.Observed.SlowReturns = 100; set(c) }
+				c := newCluster(t)
+				a, b := c.add("a", slow), c.add("b", slow)
+				c.group(externalOptions(), a, b)
+				c.addDatabase(a, b)
+				b.restart()
+				b.must(b.setSecondary())
+
+				waits := !a.isInsertAcknowledged(1, 50*time.Second)
+
+				return waits && a.hasSynchronized(b, 30*time.Second) && a.isInsertAcknowledged(2, time.Second)
+			},
+		},
+		{
 			name: "the old primary goes on committing after FAILOVER",
 			set:  func(c *engine.Config) { c.Observed.SplitFailovers = 100 },
 			seen: func(t *testing.T, set func(*engine.Config)) bool {
