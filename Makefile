@@ -122,7 +122,7 @@ fuzz: ## Every fuzz target for FUZZ_TIME (20s)
 ##@ Simulation
 .PHONY: simulate
 SEEDS ?= 1..500
-simulate: ## Schedules of the whole system in virtual time (CLASS=mixed|ordinary|large|backups|lost-lease, SEEDS=1..500, OBSERVED=1, TRACE=1, TWICE=1, DIGESTS=file): docs/contributing/simulation.md
+simulate: ## Schedules of the whole system in virtual time (CLASS=mixed|ordinary|large|backups|lost-lease|one-fault, SEEDS=1..500, OBSERVED=1, TRACE=1, TWICE=1, DIGESTS=file): docs/contributing/simulation.md
 	SIM_CLASS='$(CLASS)' SIM_SEEDS='$(SEEDS)' SIM_OBSERVED='$(OBSERVED)' SIM_TRACE='$(TRACE)' SIM_KEEP='$(KEEP)' SIM_SHRINK='$(SHRINK)' SIM_TWICE='$(TWICE)' SIM_DIGESTS='$(abspath $(DIGESTS))' \
 		GOGC=400 $(GOTEST) -count=1 -timeout 24h -v -run '^TestSeeds$$' ./tests/simulation
 

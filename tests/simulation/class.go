@@ -25,6 +25,8 @@ const (
 	classLarge = "large"
 	// classLostLease has forced failovers, restarts and partitions around a lost Lease. See lostlease.go.
 	classLostLease = "lost-lease"
+	// classOneFault measures one loss of the primary. See one_fault.go.
+	classOneFault = "one-fault"
 )
 
 func allClasses() []class {
@@ -34,6 +36,7 @@ func allClasses() []class {
 		{name: classBackups, plan: backupsPlan},
 		{name: classLarge, plan: largePlan},
 		{name: classLostLease, plan: lostLeasePlan},
+		{name: classOneFault, plan: oneFaultPlan},
 	}
 }
 

@@ -226,6 +226,10 @@ func (c *cluster) onRecordChanged(by *proc, before, after ag.Authority) {
 	}
 
 	c.checker.healing.record = after
+	if c.checker.isWatching && after.CommitRule.RequiredSecondaries == 0 {
+		c.checker.healing.hasRecordedZeroK = true
+	}
+
 	unfenced := make([]string, len(after.UnfencedGrants))
 	for i, grant := range after.UnfencedGrants {
 		unfenced[i] = fmt.Sprintf("%s@%d%s", grant.Run.Nonce, grant.Epoch,

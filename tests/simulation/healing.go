@@ -37,6 +37,10 @@ type healingCheck struct {
 	lateCrashAt time.Duration
 	// unrecordedSince is since when only the record has been missing; 0 while more is missing, or nothing.
 	unrecordedSince time.Duration
+	// lastUnsynchronizedAt is when a living replica was last seen not to follow the primary.
+	lastUnsynchronizedAt time.Duration
+	// hasRecordedZeroK is true if the Lease has had k = 0 since the setup.
+	hasRecordedZeroK bool
 	// writes has, by database, the newest stretch of commits without a pause.
 	writes map[string]period
 }
@@ -83,6 +87,9 @@ func (h *healingCheck) checkLoop() {
 	}
 
 	problem, required := h.whyNotSynchronized()
+	if problem != "" {
+		h.lastUnsynchronizedAt = now
+	}
 
 	target := h.targetK()
 

@@ -29,8 +29,9 @@ type outageLog struct {
 
 // beginOutage notes the start of an outage, unless one is in progress or outages are not measured.
 func (o *outageLog) beginOutage(database string, at time.Duration) {
-	size := o.checker.cluster.faults.plan.size
-	isMeasured := size != nil && size.measuresOutages
+	schedule := o.checker.cluster.faults.plan
+
+	isMeasured := schedule.class == classOneFault || (schedule.size != nil && schedule.size.measuresOutages)
 	if isMeasured && o.checker.isWatching && o.since[database] == 0 {
 		o.since[database] = at
 	}

@@ -51,6 +51,10 @@ type result struct {
 	outages      []outage
 	restarts     restartLog
 
+	// These are those of [healingCheck].
+	lastUnsynchronizedAt time.Duration
+	hasRecordedZeroK     bool
+
 	// panicked is set if a panic has ended the run. The result then has no measurements.
 	panicked *panicReport
 }
@@ -166,6 +170,8 @@ func runPlan(w *world, p plan, options config.Options) result {
 	r.keptStatuses = c.faults.keptStatuses
 	r.idlePeriods = c.idle.tally
 	r.restarts = c.restarts
+	r.lastUnsynchronizedAt = c.checker.healing.lastUnsynchronizedAt
+	r.hasRecordedZeroK = c.checker.healing.hasRecordedZeroK
 	r.passes = c.idle.passes
 	r.outages = c.checker.outages.listEnded()
 	c.killAllProcesses()

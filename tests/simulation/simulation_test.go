@@ -71,6 +71,7 @@ var usualSeeds = map[string]struct {
 		sample: "2",
 		rest:   "1,3..13,15..40,89,113,117,135,216,296,6000705,6001316,6001455,6464123966,6587887958",
 	},
+	classOneFault: {always: "1..5", sample: "6..30"},
 	classLostLease: {
 		always: "8,37,80000000026,85100000085",
 		found: "8,15,36,37,49,70,161,558,2513,2562,2907,2919,2955,3331,4065," +
@@ -268,6 +269,7 @@ func (b seedBatch) run(t *testing.T, seeds []uint64) map[uint64]string {
 	var rests idleTally
 	var forced forcedTally
 	commands := commandTally{}
+	losses := lossTally{}
 	digests := map[uint64]string{}
 	t.Run(b.class.name, func(t *testing.T) {
 		for i := range runtime.GOMAXPROCS(0) {
@@ -283,6 +285,7 @@ func (b seedBatch) run(t *testing.T, seeds []uint64) map[uint64]string {
 					rests.add(r.idlePeriods)
 					forced.add(r.forced)
 					commands.add(r.commands)
+					losses.add(r)
 
 					digests[r.seed] = r.summaryLine()
 					if b.tracing {
@@ -321,6 +324,10 @@ func (b seedBatch) run(t *testing.T, seeds []uint64) map[uint64]string {
 
 	if len(commands) > 0 {
 		fmt.Println(commands)
+	}
+
+	if len(losses) > 0 {
+		fmt.Println(losses)
 	}
 
 	if rests.passes > 0 {
