@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net"
 	"net/url"
+	"os"
 	"strconv"
 	"testing"
 	"time"
@@ -78,6 +79,11 @@ func (e *env) startBareGroup(t *testing.T, beside *v1alpha1.SQLServerAvailabilit
 }
 
 func (e *env) barePod(name, node string, password *corev1.SecretKeySelector) *corev1.Pod {
+	observed := os.Getenv("OBSERVED")
+	if observed != "" {
+		observed = "HungConnections=0" // The baseline repairs nothing.
+	}
+
 	return &corev1.Pod{
 		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name},
 		Spec: corev1.PodSpec{
@@ -89,6 +95,7 @@ func (e *env) barePod(name, node string, password *corev1.SecretKeySelector) *co
 				Env: []corev1.EnvVar{
 					{Name: "ACCEPT_EULA", Value: "Y"},
 					{Name: "MSSQL_ENABLE_HADR", Value: "1"},
+					{Name: "MSSQLSIM_OBSERVED", Value: observed},
 					{Name: "MSSQL_SA_PASSWORD", ValueFrom: &corev1.EnvVarSource{SecretKeyRef: password}},
 				},
 				VolumeMounts: []corev1.VolumeMount{{Name: "data", MountPath: "/var/opt/mssql"}},
@@ -142,8 +149,8 @@ func (b *bareGroup) connect(ctx context.Context, t *testing.T, pod *corev1.Pod, 
 	})
 }
 
-// failOver sends FAILOVER to the next replica. The client stays with the old primary until its connection breaks, and
-// then goes straight to the target. The other servers follow the target by themselves.
+// failOver moves the role to the next replica. The client stays with the old primary until its connection breaks, and
+// then goes straight to the target.
 func (b *bareGroup) failOver(t *testing.T) *milestones {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
@@ -151,7 +158,7 @@ func (b *bareGroup) failOver(t *testing.T) *milestones {
 
 	old := b.replicas[b.primary]
 	b.primary = (b.primary + 1) % len(b.replicas)
-	target := b.replicas[b.primary]
+	target, bystander := b.replicas[b.primary], b.replicas[(b.primary+1)%len(b.replicas)]
 
 	if _, err := b.client.call(ctx, "POST", "server?address="+b.addresses[b.primary]); err != nil {
 		t.Fatal(err)
@@ -160,7 +167,7 @@ func (b *bareGroup) failOver(t *testing.T) *milestones {
 	b.client.reset(t)
 	m := b.e.startMilestones(t, old.Name)
 
-	if err := simserver.Failover(ctx, target.DB, bareGroupName); err != nil {
+	if err := simserver.SwitchOver(ctx, bareGroupName, old, target, bystander); err != nil {
 		t.Fatal(err)
 	}
 

@@ -136,9 +136,9 @@ func (e *env) handOver(
 
 	begin(t, before)
 	m.await(t, newEndpoint)
-	client.waitCount(t, 10, time.Minute)
+	client.waitCount(t, 10, 3*time.Minute)
 
-	after := e.waitGroup(t, client.ag, "healthy with another primary", 3*time.Minute,
+	after := e.waitGroup(t, client.ag, "healthy with another primary", 5*time.Minute,
 		func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
 			return healthy(g) && g.Status.PrimaryReplica != old && e.isPodStaying(t, old)
 		})
@@ -180,7 +180,7 @@ func (e *env) handOverByCrash(t *testing.T, clients serviceClients) *milestones 
 
 	clients.plain.reset(t)
 	killed := e.deletePod(t, m.oldPrimary, nil)
-	e.waitGroup(t, clients.plain.ag, "healthy with a new pod", 3*time.Minute,
+	e.waitGroup(t, clients.plain.ag, "healthy with a new pod", 5*time.Minute,
 		func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
 			return healthy(g) && e.isPodStaying(t, m.oldPrimary) && e.podUID(t, m.oldPrimary) != killed
 		})

@@ -238,9 +238,54 @@ func AwaitRole(ctx context.Context, db *sql.DB, role string) error {
 
 // Failover runs FAILOVER with the key of the external cluster on the target.
 func Failover(ctx context.Context, target *sql.DB, group string) error {
-	_, err := target.ExecContext(ctx,
+	return alterAsCluster(ctx, target, group, "FAILOVER")
+}
+
+// SwitchOver moves the primary role as a careful script would, unless a connection hangs. It takes the old primary
+// offline (FG 17.16), promotes the target, and re-seats each bystander as soon as it is connected (FG 17.3).
+func SwitchOver(ctx context.Context, group string, old, target Replica, bystanders ...Replica) error {
+	const isConnected = `SELECT COUNT(*) FROM sys.dm_hadr_availability_replica_states s
+		JOIN sys.availability_replicas r ON r.replica_id = s.replica_id
+		WHERE r.replica_server_name = @p1 AND s.connected_state = 1`
+
+	if err := alterAsCluster(ctx, old.DB, group, "OFFLINE"); err != nil {
+		return err
+	}
+
+	if err := Failover(ctx, target.DB, group); err != nil {
+		return err
+	}
+
+	if err := AwaitRole(ctx, target.DB, "PRIMARY"); err != nil {
+		return err
+	}
+
+	if err := alterAsCluster(ctx, old.DB, group, "SET (ROLE = SECONDARY)"); err != nil {
+		return err
+	}
+
+	for _, bystander := range bystanders {
+		if err := Poll(ctx, bystander.Name+" is connected", func(ctx context.Context) (bool, error) {
+			var rows int
+			err := target.DB.QueryRowContext(ctx, isConnected, bystander.Name).Scan(&rows)
+
+			return rows > 0, err
+		}); err != nil {
+			return err
+		}
+
+		if err := alterAsCluster(ctx, bystander.DB, group, "SET (ROLE = SECONDARY)"); err != nil {
+			return err
+		}
+	}
+
+	return nil
+}
+
+func alterAsCluster(ctx context.Context, db *sql.DB, group, change string) error {
+	_, err := db.ExecContext(ctx,
 		"EXEC sp_set_session_context @key = N'external_cluster', @value = N'yes' ALTER AVAILABILITY GROUP "+
-			quoteName(group)+" FAILOVER")
+			quoteName(group)+" "+change)
 
 	return err
 }
