@@ -57,7 +57,8 @@ const (
 )
 
 // TypicalObserved returns the published times. No frequency is published but that of LatchedReturns, and no time for
-// Reverting or Opening, so those are estimates.
+// Reverting or Opening. HungConnections and LastingHangs are fitted to another operator's outages on real servers
+// (docs/reference/tested.md), and the rest are estimates.
 func TypicalObserved() Observed {
 	return Observed{
 		FirstConnection:       2500 * time.Millisecond,
