@@ -68,15 +68,16 @@ func (l *link) peerEndpointStarts() int { return l.peerRestartCount + l.peerProc
 
 // hasConnectedOver reports whether this primary has connected to the server at the other end of a link.
 func (g *group) hasConnectedOver(link *link) bool {
-	hangs := func(hung hungConnection) bool {
-		if !link.isReady() { // It is not known yet who is at the other end.
-			return true
-		}
+	// A peer on a new volume counts its starts from the beginning, so a cured connection is forgotten.
+	g.hung = slices.DeleteFunc(g.hung, func(hung hungConnection) bool {
+		isToPeer := link.isReady() && equalName(hung.server, link.server)
 
-		bothRestarted := g.in.server.Endpoint.Restarts > hung.ownStarts && link.peerEndpointStarts() > hung.peerStarts
+		return isToPeer && g.in.server.Endpoint.Restarts > hung.ownStarts &&
+			link.peerEndpointStarts() != hung.peerStarts
+	})
 
-		return equalName(hung.server, link.server) && !bothRestarted
-	}
+	// Until a link is ready, it is not known who is at the other end.
+	hangs := func(hung hungConnection) bool { return !link.isReady() || equalName(hung.server, link.server) }
 
 	return !g.connecting.isRunning() && !slices.ContainsFunc(g.hung, hangs)
 }
