@@ -152,6 +152,7 @@ func (l *Loops) Stop() func() (lease.StopStep, string) {
 			if sigtermSentAt == 0 {
 				sigtermSentAt = max(l.m.Clock.Now().Mono, requestedAt+1) // never 0, which means "not yet"
 				l.m.View.Update(func(v *local.View) { v.Phase = local.PhaseStopping })
+				l.m.commitRule.RecordCleanStop()
 			}
 
 		case lease.StopKill, lease.StopExit: // The caller carries these out.

@@ -284,6 +284,7 @@ func (m *manager) stopServer(
 
 				// The run's right to write ends with this phase.
 				m.View.Update(func(v *local.View) { v.Phase = local.PhaseStopping })
+				m.commitRule.RecordCleanStop()
 
 				if err := process.Signal(syscall.SIGTERM); err != nil && !errors.Is(err, os.ErrProcessDone) {
 					m.Log.Error("Cannot send SIGTERM", "err", err.Error())

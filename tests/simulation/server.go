@@ -13,6 +13,8 @@ import (
 
 // server is one process of a simulated SQL Server; it implements engine.Host.
 type server struct {
+	// isShuttingDown is true once the server was told to stop, so that its exit is no crash.
+	isShuttingDown bool
 	*proc
 	node                *node
 	instance            *engine.Instance
@@ -93,6 +95,12 @@ func (s *server) endProcess(notifiesPeers bool) {
 // endAfterCleanStop ends a server that has shut down. A secondary keeps its links until its process is gone and does
 // not tell the primary, which must wait for its session timeout.
 func (s *server) endAfterCleanStop() {
+	if s.node.cluster.faults.plan.readings.CleanStopSuspends && !s.dead {
+		s.isShuttingDown = true
+		s.instance.Stop(s.localTime())
+		s.applyEffects()
+	}
+
 	s.endProcess(s.role != "SECONDARY")
 }
 
@@ -153,6 +161,10 @@ func (s *server) applyEffects() {
 			case engine.LogLine:
 				s.onErrorLogLine(e)
 			case engine.Exit:
+				if s.isShuttingDown {
+					return
+				}
+
 				w.recordFact(s.name, "exits: %s", e.Reason)
 				s.node.cluster.checker.work.recordFault(fault{kind: "crash-at"})
 				s.node.cluster.checker.healing.recordExit(e)

@@ -38,6 +38,8 @@ type Databases struct {
 	LocalDatabaseCount int
 	// Following lists local databases that are SYNCHRONIZED or SYNCHRONIZING.
 	Following []string
+	// Unsuspended lists local databases that are shown as not suspended.
+	Unsuspended []string
 	// Idle lists databases that are still SYNCHRONIZING on a synchronous replica although its log send queue is empty.
 	Idle []string
 	// Lag is how far the secondaries are behind, in a primary's view.
@@ -285,7 +287,8 @@ func (s *State) parseDatabases(replicas, copies mssql.Result) {
 			hasUnsynchronizedCopy[replica] = true
 		}
 
-		if row.Bool("is_suspended") || row.Null("is_suspended") {
+		mayBeSuspended := row.Bool("is_suspended") || row.Null("is_suspended")
+		if mayBeSuspended {
 			mayHaveSuspendedCopy[replica] = true
 		}
 
@@ -297,6 +300,10 @@ func (s *State) parseDatabases(replicas, copies mssql.Result) {
 
 		if row.Bool("is_local") {
 			s.addLocalCopy(database, syncState, mssql.EnumValue(row, "database_state", ag.DatabaseStates))
+
+			if !mayBeSuspended {
+				s.Unsuspended = append(s.Unsuspended, database)
+			}
 		}
 	}
 

@@ -28,8 +28,8 @@ const objectsFormat = 1
 // Objects is what the instance manager stores about the group's databases, logins and jobs.
 type Objects struct {
 	FormatVersion int `json:"formatVersion"`
-	// Suspended lists the secondary databases that the instance manager suspended for a stop and has not
-	// yet seen resumed.
+	// Suspended lists the databases that a stop may have suspended, and that the instance manager has not yet seen
+	// resumed.
 	Suspended []string `json:"suspended,omitempty"`
 	// Databases records the databases that have ever been in the group.
 	Databases ag.DatabaseRecord `json:"databases,omitzero"`

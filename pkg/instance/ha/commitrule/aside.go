@@ -128,14 +128,7 @@ func (r *Reconciler) stepAside(ctx context.Context) error {
 // volume, so that they are resumed after the restart. Databases that are not on that list count as suspended by a
 // person, and stay so.
 func (r *Reconciler) suspendLocalDatabases(ctx context.Context, session *local.Session, databases []string) error {
-	err := r.Objects.Update(func(objects *volume.Objects) {
-		for _, name := range databases {
-			if !slices.Contains(objects.Suspended, name) && !r.Omit.Has(ag.RuleRecordSuspendedDatabases) {
-				objects.Suspended = append(objects.Suspended, name)
-			}
-		}
-	})
-	if err != nil {
+	if err := r.recordSuspended(databases); err != nil {
 		return err
 	}
 
@@ -151,6 +144,24 @@ func (r *Reconciler) suspendLocalDatabases(ctx context.Context, session *local.S
 	}
 
 	return nil
+}
+
+// RecordCleanStop must be called before sqlservr is told to stop. A clean stop may suspend every copy (FG 17.13), so
+// those that no person has suspended are stored, to be resumed after the restart.
+func (r *Reconciler) RecordCleanStop() {
+	if databases := r.View.Snapshot().Local.Unsuspended; len(databases) > 0 {
+		r.LogOnce("databases suspended for a stop", r.recordSuspended(databases))
+	}
+}
+
+func (r *Reconciler) recordSuspended(databases []string) error {
+	return r.Objects.Update(func(objects *volume.Objects) {
+		for _, name := range databases {
+			if !slices.Contains(objects.Suspended, name) && !r.Omit.Has(ag.RuleRecordSuspendedDatabases) {
+				objects.Suspended = append(objects.Suspended, name)
+			}
+		}
+	})
 }
 
 // ResetStepAside allows this server to step aside again. It must be called before each start of sqlservr.
