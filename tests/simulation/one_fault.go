@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/idle"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/engine"
 )
 
 // The class one-fault takes the primary from a healthy group of three, once, and measures what clients notice.
@@ -38,27 +39,92 @@ func oneFaultPlan(seed uint64) plan {
 	p.idleInterval = idle.DefaultInterval
 	p.shortensTimeouts = true
 	p.boundsAPIRequests = true
+	p.timings.PromotionMin = p.timings.PromotionMax
+
+	// Whether the connections hang decides the floor, so it is drawn here and not by the server.
+	p = withObservedServers(p)
+	p.observed.HungConnections = engine.Percent(100 * p.diceFor("hang").IntN(2))
 
 	return p
+}
+
+// maxAboveFloor is what the operator may add to [plan.outageFloor].
+const maxAboveFloor = 2 * time.Second
+
+// outageFloor returns the outage that the safety rules and the seed's servers can cause by themselves.
+func (p plan) outageFloor() time.Duration {
+	// The simulated server waits this long for an old primary that still looks connected.
+	const handoverWait = 3 * time.Second
+	// A primary retries a connection that hangs after connectionRetry. An endpoint is stopped for endpointStop.
+	const connectionRetry, endpointStop = 10 * time.Second, time.Second
+
+	// These are q + L + m of the default profile, after which a frozen primary is killed, and its failover wait.
+	const untilKill, failoverWait = 18500 * time.Millisecond, 24 * time.Second
+	// A server that has ended without a word looks connected for the session timeout.
+	const sessionTimeout = 10 * time.Second
+
+	floor := p.timings.PromotionMax + p.observed.FirstConnection + p.timings.RoleChange + p.observed.Resynchronization
+
+	if p.observed.HungConnections > 0 {
+		floor += max(connectionRetry, endpointStop+p.observed.EndpointReconnection)
+	}
+
+	switch p.faults[0].kind {
+	case "kill":
+		if p.readings.DeathIsSilent {
+			floor += handoverWait
+		}
+	case "delete-pod":
+		// The old primary stops before it can be re-seated, and then holds the commits until its end is noticed.
+		if p.readings.OfflinePrimaryHoldsCommits && p.readings.DeathIsSilent {
+			floor = max(floor, p.timings.PromotionMax+sessionTimeout)
+		}
+	case "freeze-sql":
+		floor += untilKill
+	case "poweroff":
+		floor += failoverWait
+	}
+
+	return floor
+}
+
+// judgeLoss returns what a run of the class has violated beyond the invariants.
+func judgeLoss(r result) (violations []string) {
+	if r.plan.class != classOneFault || len(r.plan.faults) == 0 {
+		return nil
+	}
+
+	measured := measureLoss(r)
+	if measured.aboveFloor > maxAboveFloor {
+		violations = append(violations, fmt.Sprintf("outage: no writes for %.1f s, where the floor is %.1f s",
+			measured.outage.Seconds(), r.plan.outageFloor().Seconds()))
+	}
+
+	if r.hasRecordedZeroK {
+		violations = append(violations, "commit rule: the Lease has had k = 0")
+	}
+
+	return violations
 }
 
 // lossMeasurement is what one loss of the primary has cost.
 type lossMeasurement struct {
 	// outage is the sum of all pauses of writes.
-	outage time.Duration
+	outage     time.Duration
+	aboveFloor time.Duration
 	// untilSynchronized counts from the fault.
 	untilSynchronized time.Duration
-	hasLoweredK       bool
 }
 
 func measureLoss(r result) lossMeasurement {
 	measured := lossMeasurement{
 		untilSynchronized: r.lastUnsynchronizedAt - r.plan.faults[0].at,
-		hasLoweredK:       r.hasRecordedZeroK,
 	}
 	for _, pause := range r.outages {
 		measured.outage += pause.to - pause.from
 	}
+
+	measured.aboveFloor = measured.outage - r.plan.outageFloor()
 
 	return measured
 }
@@ -78,20 +144,16 @@ func (t lossTally) String() string {
 	var lines []string
 
 	for _, kind := range slices.Sorted(maps.Keys(t)) {
-		var outages, untilSynchronized []time.Duration
-		lowered := 0
+		var outages, aboveFloor, untilSynchronized []time.Duration
 
 		for _, measured := range t[kind] {
 			outages = append(outages, measured.outage)
 			untilSynchronized = append(untilSynchronized, measured.untilSynchronized)
-
-			if measured.hasLoweredK {
-				lowered++
-			}
+			aboveFloor = append(aboveFloor, measured.aboveFloor)
 		}
 
-		lines = append(lines, fmt.Sprintf("%-10s no writes for %s, all synchronized after %s, k = 0 in %d of %d",
-			kind, describeSpread(outages), describeSpread(untilSynchronized), lowered, len(outages)))
+		lines = append(lines, fmt.Sprintf("%-10s no writes for %s, above the floor %s, all synchronized after %s",
+			kind, describeSpread(outages), describeSpread(aboveFloor), describeSpread(untilSynchronized)))
 	}
 
 	return strings.Join(lines, "\n")

@@ -174,6 +174,7 @@ func runPlan(w *world, p plan, options config.Options) result {
 	r.hasRecordedZeroK = c.checker.healing.hasRecordedZeroK
 	r.passes = c.idle.passes
 	r.outages = c.checker.outages.listEnded()
+	r.violations = append(r.violations, judgeLoss(r)...)
 	c.killAllProcesses()
 	w.mu.Unlock()
 

@@ -354,7 +354,10 @@ func (b seedBatch) runSeed(t *testing.T, seed uint64, o config.Options) (r resul
 	full.toleratesKnownLimits = b.tolerant
 
 	if list := os.Getenv("SIM_OBSERVED"); list != "" {
-		full = withObservedServers(full)
+		if b.class.name != classOneFault { // which has them already
+			full = withObservedServers(full)
+		}
+
 		if err := full.overrideServers(list); err != nil {
 			return result{seed: seed, plan: full}, err.Error()
 		}

@@ -441,7 +441,7 @@ func TestSweep_ASample(t *testing.T) {
 	t.Parallel()
 
 	sweepCases(t, groupDisagreements(t), []string{
-		"database_size_bytes/refused", "Diagnostics1/refused", "SetGroupOwner1/refused", "SetCommitRule1/later",
+		"database_size_bytes/refused", "Diagnostics1/refused", "SetGroupOwner1/refused", "SetCommitRule1/refused",
 		"AddDatabase1/refused",
 	})
 }

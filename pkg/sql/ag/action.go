@@ -72,7 +72,13 @@ type Reseat struct {
 	Guard   Guard
 }
 
-// RestartEndpoints stops and starts the mirroring endpoint of each replica, in this order.
+// Reattach sends a [Reseat] to several replicas at once, and waits only as long as a new primary needs to connect. Its
+// failure does not end the pass.
+type Reattach struct {
+	Replicas []string
+}
+
+// RestartEndpoints stops and starts the mirroring endpoints of the replicas, all at once.
 type RestartEndpoints struct {
 	Replicas []string
 }
@@ -136,6 +142,7 @@ func (Swap) action()             {}
 func (Promote) action()          {}
 func (TakeOffline) action()      {}
 func (Reseat) action()           {}
+func (Reattach) action()         {}
 func (RestartEndpoints) action() {}
 func (StartEndpoints) action()   {}
 func (Rejoin) action()           {}
@@ -149,6 +156,7 @@ func (Swap) Disruptive() bool             { return false }
 func (Promote) Disruptive() bool          { return true }
 func (TakeOffline) Disruptive() bool      { return true }
 func (Reseat) Disruptive() bool           { return true }
+func (Reattach) Disruptive() bool         { return true }
 func (RestartEndpoints) Disruptive() bool { return true }
 func (StartEndpoints) Disruptive() bool   { return false }
 func (Rejoin) Disruptive() bool           { return true }
@@ -182,6 +190,7 @@ func (a Promote) String() string {
 }
 func (a TakeOffline) String() string { return fmt.Sprintf("take offline %s: %s", a.Replica, a.Why) }
 func (a Reseat) String() string      { return "re-seat " + a.Replica }
+func (a Reattach) String() string    { return "re-seat " + strings.Join(a.Replicas, " and ") }
 func (a RestartEndpoints) String() string {
 	return "restart endpoints [" + strings.Join(a.Replicas, " ") + "]"
 }

@@ -24,6 +24,9 @@ type Decision struct {
 	// PrimaryStays says why the primary stays on a node that is being drained. It is empty if the primary moves, or
 	// need not move.
 	PrimaryStays string
+	// AwaitsSecondaries is true while secondaries are being reattached to a new primary, or commits wait for one that is
+	// making its way. For clients, a failover has not ended until then.
+	AwaitsSecondaries bool
 }
 
 // ManualResume is a RESUME that the operator leaves to a person.

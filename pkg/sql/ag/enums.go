@@ -142,12 +142,14 @@ type RepairStep string
 const (
 	RungWait   RepairStep = "Wait"
 	RungReseat RepairStep = "Reseat"
+	// RungEarlyReseat is a re-seat of a secondary that had no connection to the primary. It may have done nothing.
+	RungEarlyReseat RepairStep = "EarlyReseat"
 	// RungReseatAgain repeats a re-seat that was refused with Msg 41104. It does not count as a step of its own.
 	RungReseatAgain RepairStep = "ReseatAgain"
 	RungOffline     RepairStep = "Offline"
 	// RungEndpointOne restarts the replica's mirroring endpoint.
 	RungEndpointOne RepairStep = "EndpointOne"
-	// RungBoth restarts the replica's endpoint and, if that is allowed, the primary's.
+	// RungBoth restarts the replica's endpoint and, if that is allowed, all others.
 	RungBoth   RepairStep = "Both"
 	RungRejoin RepairStep = "Rejoin"
 	// RungResume resumes suspended copies. It is outside the order of the other steps.
@@ -161,7 +163,7 @@ func (r RepairStep) Text() string {
 	switch r {
 	case RungWait:
 		return "waiting for it to reconnect"
-	case RungReseat, RungReseatAgain:
+	case RungReseat, RungEarlyReseat, RungReseatAgain:
 		return "setting its role to SECONDARY"
 	case RungOffline:
 		return "taking it offline"

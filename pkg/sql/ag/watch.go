@@ -35,6 +35,8 @@ type Watch struct {
 	Promotion PromotionSighting `json:"promotion,omitzero"`
 	// PromotionTimeouts counts the promotions that have run out of time since the group last had a primary.
 	PromotionTimeouts PromotionTimeouts `json:"timeouts,omitzero"`
+	// Reseats are the times of the re-seats that reattach secondaries to a new primary.
+	Reseats ReseatTimes `json:"reseats,omitzero"`
 	// Lags has the lag of each replica, as the primary last reported it.
 	Lags []LagSighting `json:"lags,omitempty"`
 	// Seedings has, for each replica, when its seeding last made progress.
@@ -178,4 +180,11 @@ type Reads struct {
 	// the time of the newest of those.
 	Counted   int32         `json:"counted,omitempty"`
 	CountedAt time.Duration `json:"countedAt,omitempty"`
+}
+
+// ReseatTimes are the first and the last time at which secondaries were re-seated. The times in a [Recovery] are whole
+// seconds, which is too coarse while commits wait.
+type ReseatTimes struct {
+	First time.Duration `json:"first,omitempty"`
+	Last  time.Duration `json:"last,omitempty"`
 }

@@ -10,7 +10,8 @@ import (
 
 // executeActions carries out the actions in order, and adds their outcomes to the report. It stops at the first error.
 //
-// There are two exceptions. If only some of the replicas that were asked for a promise give it, the pass continues. The
+// There are three exceptions. A failed [ag.Reattach] stops nothing.
+// If only some of the replicas that were asked for a promise give it, the pass continues. The
 // next write to the Lease (an [ag.Swap]) then records only the promises that were given. And a failed label stops only
 // a switchover, which would take the primary offline although clients cannot be sent to its successor.
 func (e *Engine) executeActions(ctx context.Context, report *Report, actions []ag.Action) {
@@ -55,6 +56,10 @@ func (e *Engine) executeActions(ctx context.Context, report *Report, actions []a
 			if len(promised) > 0 {
 				continue
 			}
+		}
+
+		if _, isReattach := action.(ag.Reattach); isReattach {
+			continue
 		}
 
 		if mayFail {

@@ -37,7 +37,7 @@ func (e *Engine) scheduleNextPass(report *Report, passBegan time.Duration) {
 		report.Next = followUpInterval
 	}
 
-	if isRoleChangeProgressing(*report) {
+	if isRoleChangeProgressing(*report) || isReattaching(*report) {
 		report.Next = pauseDuringRoleChange(report.Decision.Wait, e.clock.Since(e.started)-passBegan)
 	}
 }
@@ -70,6 +70,14 @@ func isRoleChangeProgressing(report Report) bool {
 	return operation != nil && operation.Phase != ag.PhaseCreating && len(report.Decision.Blocks) == 0
 }
 
+// isReattaching reports whether the secondaries of a new primary are about to follow it. A replica that takes longer
+// gains nothing from close passes.
+func isReattaching(report Report) bool {
+	const usualDuration = 30 * time.Second
+
+	return report.Decision.AwaitsSecondaries && report.Now.Sub(report.Memory.LastRoleChangeAt) < usualDuration
+}
+
 // pauseDuringRoleChange returns the pause before the next pass of a switchover or failover, normally
 // roleChangeInterval.
 //
@@ -89,7 +97,8 @@ func pauseDuringRoleChange(wait *ag.Wait, passDuration time.Duration) time.Durat
 }
 
 // hasTimeForSetup reports whether the pass can afford a step of the setup, which may take seconds. It cannot if an
-// action other than a label has failed or has cut connections, or if the primary is suspected to be down.
+// action other than a label has failed or has cut connections, if the primary is suspected to be down, or while
+// secondaries are being reattached.
 func hasTimeForSetup(report Report) bool {
 	for _, outcome := range report.Outcomes {
 		_, isLabel := outcome.Action.(ag.SetRoleLabel)
@@ -103,5 +112,5 @@ func hasTimeForSetup(report Report) bool {
 		return block.Reason == ag.ReasonAuthorityLost
 	})
 
-	return report.Memory.PrimaryFailure == nil && !isRecordLost
+	return report.Memory.PrimaryFailure == nil && !isRecordLost && !isReattaching(report)
 }

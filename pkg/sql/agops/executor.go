@@ -35,8 +35,10 @@ const (
 	promiseTimeout = 5 * time.Second
 	sealTimeout    = 3 * time.Second
 	labelTimeout   = 5 * time.Second
-	// endpointPause is the time between stopping an endpoint and starting it again (FG 2.1).
-	endpointPause = 3 * time.Second
+	// endpointPause is the time between stopping an endpoint and starting it again (FG 17.5).
+	endpointPause = time.Second
+	// reattachTimeout is a little more than a new primary needs to connect (FG 17.3).
+	reattachTimeout = 3 * time.Second
 )
 
 // SQLExecutor carries out actions on servers, managers and pods.
@@ -66,6 +68,15 @@ func (x SQLExecutor) Execute(ctx context.Context, pass Pass, action ag.Action) *
 		return x.connectAndSendGuarded(
 			ctx, pass, a.Replica, a.Guard, statementTimeout, nonPrimaryRoles(), tsql.SetRoleSecondary,
 		)
+	case ag.Reattach:
+		return x.forEachReplica(ctx, a.Replicas, func(ctx context.Context, replica string) *ag.Error {
+			// A replica that has changed its role since the pass saw it may be following already.
+			guard := ag.Guard{Role: pass.Snapshot.Find(replica).Local.Role}
+
+			return x.connectAndSendGuarded(
+				ctx, pass, replica, guard, reattachTimeout, nonPrimaryRoles(), tsql.SetRoleSecondary,
+			)
+		})
 	case ag.Rejoin:
 		return x.rejoinReplica(ctx, pass, a.Replica, a.Guard, nil)
 	case ag.Reseed:
@@ -160,12 +171,11 @@ func (x SQLExecutor) alterEndpoint(
 	})
 }
 
-// restartEndpoints restarts the endpoints of the replicas, one at a time. An endpoint that it has stopped is started
+// restartEndpoints restarts the endpoints of the replicas concurrently. An endpoint that it has stopped is started
 // again even if ctx has ended.
 func (x SQLExecutor) restartEndpoints(ctx context.Context, pass Pass, action ag.RestartEndpoints) *ag.Error {
-	for _, replica := range action.Replicas {
+	return x.forEachReplica(ctx, action.Replicas, func(ctx context.Context, replica string) *ag.Error {
 		if failure := x.alterEndpoint(ctx, pass, replica, tsql.StopEndpoint); failure != nil {
-			failure.Message = replica + ": " + failure.Message
 			return failure
 		}
 
@@ -174,13 +184,8 @@ func (x SQLExecutor) restartEndpoints(ctx context.Context, pass Pass, action ag.
 		case <-x.Clock.After(endpointPause):
 		}
 
-		if failure := x.alterEndpoint(context.WithoutCancel(ctx), pass, replica, tsql.StartEndpoint); failure != nil {
-			failure.Message = replica + ": " + failure.Message
-			return failure
-		}
-	}
-
-	return nil
+		return x.alterEndpoint(context.WithoutCancel(ctx), pass, replica, tsql.StartEndpoint)
+	})
 }
 
 // setRoleLabel sets or removes the role label of a replica's pod, by which the Services route clients.

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math/rand"
 	"reflect"
+	"slices"
 	"time"
 
 	"github.com/google/go-cmp/cmp"
@@ -78,7 +79,7 @@ func (w *world) pass() []string {
 			}
 		}
 
-		if err != nil {
+		if _, isReattach := a.(ag.Reattach); err != nil && !isReattach {
 			break
 		}
 	}
@@ -181,8 +182,17 @@ func (w *world) execute(a ag.Action) *ag.Error {
 		s.role = ag.RoleSecondary
 		s.calls = ""
 		w.takeBack(s)
+	case ag.Reattach:
+		var first *ag.Error
+		for _, name := range a.Replicas {
+			if err := w.execute(ag.Reseat{Replica: name}); first == nil {
+				first = err
+			}
+		}
+
+		return first
 	case ag.RestartEndpoints:
-		if len(a.Replicas) == 2 {
+		if len(a.Replicas) >= 2 {
 			if s := w.find(a.Replicas[0]); s != nil && s.role == ag.RoleResolving {
 				s.latched = false
 			}
@@ -370,6 +380,10 @@ func (w *world) invariants(in Input, d ag.Decision) {
 
 		if r, ok := a.(ag.Reseat); ok && r.Replica == in.Authority.Holder.Replica {
 			w.violation("the holder is re-seated")
+		}
+
+		if r, ok := a.(ag.Reattach); ok && slices.Contains(r.Replicas, in.Authority.Holder.Replica) {
+			w.violation("the holder is reattached")
 		}
 	}
 

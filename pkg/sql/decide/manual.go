@@ -9,8 +9,8 @@ import (
 )
 
 // The files manual*.go handle a manual promotion: a person runs FAILOVER on a synchronized secondary
-// (docs/internals/failover.md). The old primary may not notice. It stays PRIMARY and holds the Lease, but
-// commits nothing, because its secondaries follow the promoted replica.
+// (docs/internals/failover.md). The old primary may not notice. It stays PRIMARY and holds the Lease, and can keep
+// committing with a third replica (FG 17.16).
 //
 // What the promoted replica has acknowledged is in no older copy. So the operator never marks it as stale: either it
 // gets the Lease, or no replica is promoted until a person chooses.

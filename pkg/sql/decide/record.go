@@ -36,7 +36,7 @@ func RecordOutcomes(memory ag.Memory, outcomes []ag.Outcome, now time.Time) ag.M
 			if len(action.Replicas) > 0 {
 				recordRepairError(&memory, action.Replicas[0], outcome.Err)
 			}
-		case ag.Promise, ag.StartEndpoints, ag.ResumeDatabase, ag.SetRoleLabel, ag.Seal:
+		case ag.Promise, ag.Reattach, ag.StartEndpoints, ag.ResumeDatabase, ag.SetRoleLabel, ag.Seal:
 			// The next snapshot shows their effect.
 		}
 	}

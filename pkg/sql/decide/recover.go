@@ -13,6 +13,7 @@ import (
 func ruleRecover(v *view, d *draft) verdict {
 	plan := repair.Next(v.groupForRepair(d))
 	d.nextMemory.Recoveries = plan.Recoveries
+	d.nextWatch.Reseats = plan.Reseats
 
 	for _, action := range plan.Actions {
 		d.addAction(action)
@@ -23,6 +24,7 @@ func ruleRecover(v *view, d *draft) verdict {
 	}
 
 	d.result.ManualResumes = plan.ManualResumes
+	d.result.AwaitsSecondaries = plan.AwaitsSecondaries
 
 	for _, finding := range plan.Findings {
 		d.reportFinding(finding.Replica, finding.Symptom, "%s", finding.Message)
@@ -49,6 +51,8 @@ func (v *view) groupForRepair(d *draft) repair.Group {
 		Seedings:   v.seedingProgress(),
 		Recovering: v.recoveryProgress(),
 		Omit:       v.input.Omit,
+
+		EarlierReseats: v.watchSoFar.Reseats,
 	}
 
 	group.OnlyReseat = v.mayAwaitSecondary()

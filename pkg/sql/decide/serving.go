@@ -36,26 +36,13 @@ func (v *view) isServing(primary *ag.Replica) bool {
 
 // reseatWithoutDatabaseAfter is how long a new primary may have no database ONLINE before its secondaries are re-seated
 // all the same.
-const reseatWithoutDatabaseAfter = 10 * second
+const reseatWithoutDatabaseAfter = 2 * second
 
 // mayAwaitSecondary reports whether the primary may be keeping all its databases closed until a secondary connects. It
 // is not known whether SQL Server does that. If it does, waiting for an ONLINE database before a re-seat never ends.
 func (v *view) mayAwaitSecondary() bool {
 	primary := v.confirmedPrimary()
 	if primary == nil || allDatabasesOnline(primary) || anyDatabaseOnline(primary) {
-		return false
-	}
-
-	var connected int32
-
-	for i := range v.snapshot.Replicas {
-		replica := &v.snapshot.Replicas[i]
-		if replica.Mode == ag.ModeSynchronous && replica.SeenByPrimary != nil && replica.SeenByPrimary.Connected {
-			connected++
-		}
-	}
-
-	if connected >= max(1, primary.Local.RequiredToCommit) {
 		return false
 	}
 

@@ -66,6 +66,8 @@ type RuleObservation struct {
 	// Disconnected are the replicas without a connection to this server. Stale are the replicas that the Lease excludes
 	// from elections.
 	Disconnected, Stale []string
+	// NotSuspended are the replicas that have all copies, none of them suspended.
+	NotSuspended []string
 	// IsConfigurationChangePending is true while a change of the group's configuration waits for its quorum.
 	IsConfigurationChangePending bool
 	// StaysAtZero is true if the server allows no required secondary: beside its witness, or in a basic group.
@@ -96,12 +98,14 @@ type CommitRuleMemory struct {
 }
 
 const (
-	// secondariesGracePeriod is how long a new primary waits for its secondaries before it continues without them. They
-	// may take minutes to return (FG 4.6), and until k is met no client can read or write (Msg 988).
+	// secondariesGracePeriod is how long a new primary waits if it expects too few secondaries, before it continues
+	// without them. Until k is met no client can read or write (Msg 988).
 	secondariesGracePeriod = 500 * time.Millisecond
 	// votersGracePeriod is how long a recovering new primary waits for the voters that it needs. A former primary can
 	// refuse the role SECONDARY for this long (Msg 41104).
 	votersGracePeriod = 90 * time.Second
+	// expectedSecondariesGracePeriod is how long a primary waits for secondaries that are on their way (FG 17.6).
+	expectedSecondariesGracePeriod = 90 * time.Second
 	// joinGracePeriod is how long a replica that is recorded, but not listed by the server, counts as joining, because
 	// the controller records a replica before it adds it (R16). After that time it counts as having left.
 	joinGracePeriod = 60 * time.Second
@@ -294,15 +298,44 @@ func (m CommitRuleMemory) trackUnlisted(unlisted []string, now time.Duration) Co
 }
 
 // hasWaitedLongEnoughToLowerK reports whether too few secondaries have been synchronized for long enough to lower k. A
-// new primary that has never had enough of them waits only briefly, because its databases are unavailable until then.
+// primary waits longest for secondaries that are on their way. Without those, a new primary waits only briefly, because
+// its databases are unavailable until then.
 func (m CommitRuleMemory) hasWaitedLongEnoughToLowerK(spec RuleSpec, observed RuleObservation, now time.Duration) bool {
 	// PromotedKnown is false if the server became primary before this instance manager started.
-	isUnmetSincePromotion := observed.PromotedKnown && !m.WasMetSincePromotion
-	if isUnmetSincePromotion && !spec.Omit.Has(ag.RuleNewPrimaryLowersKPromptly) {
-		return now-observed.PromotedAt >= observed.gracePeriodAfterPromotion()
+	isNew := observed.PromotedKnown && !m.WasMetSincePromotion && !spec.Omit.Has(ag.RuleNewPrimaryLowersKPromptly)
+
+	since, wait := m.ShortageSince, spec.RelaxAfter
+	if isNew {
+		since, wait = observed.PromotedAt, observed.gracePeriodAfterPromotion()
 	}
 
-	return m.HasShortage && now-m.ShortageSince >= spec.RelaxAfter
+	if observed.expectsEnoughSecondaries(isNew) {
+		wait = max(wait, expectedSecondariesGracePeriod)
+	}
+
+	return (isNew || m.HasShortage) && now-since >= wait
+}
+
+// expectsEnoughSecondaries reports whether a group of three or more will meet the server's k without a replica that has
+// failed. A secondary counts if it is connected, and can receive log for all databases. A new primary has yet to
+// connect, so it also counts the secondaries that took part in its election.
+func (s RuleObservation) expectsEnoughSecondaries(isNewPrimary bool) bool {
+	const smallestGroup = 3
+
+	synchronous := s.synchronousReplicas()
+	expected := int32(0)
+
+	for _, name := range synchronous {
+		isOnItsWay := !containsServer(s.Disconnected, name) && containsServer(s.NotSuspended, name)
+		isAboutToFollow := isNewPrimary && !containsServer(s.Stale, name)
+		staysSecondary := !strings.EqualFold(name, s.Self) && !containsServer(s.SteppingAside, name)
+
+		if staysSecondary && (isOnItsWay || isAboutToFollow) {
+			expected++
+		}
+	}
+
+	return len(synchronous) >= smallestGroup && expected >= s.ServerK
 }
 
 // newRecordStep returns a step that replaces the commit rule in the Lease with one that has this k and these members.

@@ -47,6 +47,43 @@ func TestTargetK(t *testing.T) {
 	}
 }
 
+func TestPlan_KeepsKWhileASecondaryIsOnItsWay(t *testing.T) {
+	t.Parallel()
+
+	const relaxAfter = 15 * time.Second
+
+	for name, c := range map[string]struct {
+		replicas int
+		change   func(*RuleObservation)
+		wait     time.Duration
+	}{
+		"after a failover": {3, func(o *RuleObservation) {
+			o.PromotedKnown, o.Stale, o.Disconnected = true, all3[1:2], all3[1:]
+		}, expectedSecondariesGracePeriod},
+		"one is connected":        {3, func(o *RuleObservation) { o.NotSuspended = all3 }, expectedSecondariesGracePeriod},
+		"all are suspended":       {3, func(*RuleObservation) {}, relaxAfter},
+		"all are gone":            {3, func(o *RuleObservation) { o.NotSuspended, o.Disconnected = all3, all3[1:] }, relaxAfter},
+		"a pair after a failover": {2, func(o *RuleObservation) { o.PromotedKnown = true }, secondariesGracePeriod},
+	} {
+		observed := RuleObservation{
+			Record:     rule(1, all3[:c.replicas]...),
+			ServerK:    1,
+			Self:       "mssql-0",
+			Configured: three()[:c.replicas],
+		}
+		c.change(&observed)
+
+		spec := RuleSpec{ExplicitK: -1, RelaxAfter: relaxAfter}
+		memory, _ := CommitRuleMemory{}.Plan(spec, observed, 0)
+		_, before := memory.Plan(spec, observed, c.wait-time.Millisecond)
+		_, after := memory.Plan(spec, observed, c.wait)
+
+		if len(before) > 0 || len(after) == 0 {
+			t.Errorf("%s: the plan is %v before %s, and %v then", name, before, c.wait, after)
+		}
+	}
+}
+
 func TestPlan_DoesNotRaiseTheRecordWhileALoweringMayWait(t *testing.T) {
 	t.Parallel()
 
@@ -272,10 +309,11 @@ func TestPlan(t *testing.T) {
 			},
 			plan: nil,
 		},
-		"after a promotion k is lowered at once: until it is met nobody can read or write": {
+		"after a promotion that has left all others behind, k is lowered at once": {
 			keeper: CommitRuleMemory{},
 			want:   preferred,
 			seen: RuleObservation{
+				Stale:         all3[1:],
 				Record:        rule(1, all3...),
 				ServerK:       1,
 				Configured:    three(),

@@ -11,9 +11,9 @@ import (
 // seedingCheckInterval is how soon a replica that is being seeded is checked again.
 const seedingCheckInterval = 10 * time.Second
 
-// repairOneReplica reports the replicas that are being seeded, and takes one repair step for the first unhealthy
-// replica whose step is due.
-func (p *pass) repairOneReplica() {
+// repairReplicas reports the replicas that are being seeded, and plans the next step for the unhealthy ones. They are
+// reattached together. Any later step is taken for one replica at a time.
+func (p *pass) repairReplicas() {
 	for i := range p.Replicas {
 		replica := &p.Replicas[i]
 		if p.isBeingSeeded(replica) {
@@ -23,30 +23,48 @@ func (p *pass) repairOneReplica() {
 		}
 	}
 
+	var ordinary []unhealthy
+
 	for i := range p.Recoveries {
-		if p.repairReplica(&p.Recoveries[i]) {
+		recovery := &p.Recoveries[i]
+		if replica := p.findReplica(recovery.Replica); !p.handleSpecialCase(replica, recovery) {
+			ordinary = append(ordinary, unhealthy{Replica: replica, recovery: recovery})
+		}
+	}
+
+	if p.reattachReplicas(ordinary) {
+		return
+	}
+
+	takeStepIfDue := p.takeNextStepIfDue
+	if p.OnlyReseat {
+		takeStepIfDue = p.reseatIfDue
+	}
+
+	for _, replica := range ordinary {
+		if p.isMakingItsWay(replica) {
+			p.addWait(followTimeout-p.timeSince(replica.recovery.LastAttemptAt), "%s to receive log", replica.Name)
+		} else if takeStepIfDue(replica.Replica, replica.recovery) {
 			return
 		}
 	}
 }
 
-// repairReplica plans what to do for one unhealthy replica. Special cases come first, and then the usual sequence of
-// repair steps. It returns true if it has planned a step that ends the repairs of this pass.
-func (p *pass) repairReplica(recovery *ag.Recovery) bool {
-	replica := p.findReplica(recovery.Replica)
-
+// handleSpecialCase reports whether an unhealthy replica must not get the usual repair steps, and plans what it gets
+// instead.
+func (p *pass) handleSpecialCase(replica *Replica, recovery *ag.Recovery) bool {
 	symptom, known := p.findSymptom(replica)
 	if !known || symptom == ag.SymptomNone {
-		return false
+		return true
 	}
 
 	// Leave alone a replica that a person has chosen as primary, that is being seeded, or that awaits its upgrade.
 	if replica.IsChosenByPerson || p.isBeingSeeded(replica) || p.hasOlderVersion(replica) {
-		return false
+		return true
 	}
 
-	if p.OnlyReseat && !needsOnlyReseat(replica, symptom) {
-		return false
+	if p.OnlyReseat && symptom != ag.SymptomResolving && symptom != ag.SymptomNotSynchronizing {
+		return true
 	}
 
 	if replica.WhyForeign != "" {
@@ -56,16 +74,16 @@ func (p *pass) repairReplica(recovery *ag.Recovery) bool {
 			advice.Do("Give it its own volume back. It is not repaired before", ""),
 			p.Policy.Commands().Rebuild(replica.Name)))
 
-		return false
+		return true
 	}
 
 	if recovery.Symptom == ag.SymptomSuspended {
 		p.resumeCopies(replica, recovery)
-		return false
+		return true
 	}
 
 	if p.isBeingSalvaged(replica) {
-		return false
+		return true
 	}
 
 	// Following the primary would undo commits that perhaps only this replica has.
@@ -76,25 +94,22 @@ func (p *pass) repairReplica(recovery *ag.Recovery) bool {
 			advice.Do("Save what you need from "+replica.Name+", or force it to primary to keep its history", ""),
 			p.Policy.Commands().Rebuild(replica.Name)))
 
-		return false
+		return true
 	}
 
 	// SQL Server is working on the copies, and must not be interrupted.
 	if recovery.Symptom == ag.SymptomRecovering || replica.Reverting() {
 		p.reportStalledRevert(replica)
-		return false
+		return true
 	}
 
-	if p.OnlyReseat {
-		return p.reseatIfDue(replica, recovery)
+	if !p.OnlyReseat && p.needsManualReseed(replica) {
+		return true
 	}
 
-	if p.needsManualReseed(replica) {
-		return false
-	}
-
-	if p.hasOutdatedVolume(replica) {
-		return p.reseedOutdated(replica, recovery)
+	if !p.OnlyReseat && p.hasOutdatedVolume(replica) {
+		p.reseedOutdated(replica, recovery)
+		return true
 	}
 
 	// If a step has not helped and the primary is unreachable, the cause is the network. A replica that could follow
@@ -102,23 +117,17 @@ func (p *pass) repairReplica(recovery *ag.Recovery) bool {
 	needsNetwork := recovery.Attempts > 0 && replica.RivalPrimary == "" && IsCutOff(replica.Replica, p.Primary)
 	if needsNetwork && !p.Omit.Has(ag.RuleRepairsAreLimited) {
 		p.awaitNetwork(replica, recovery)
-		return false
+		return true
 	}
 
-	return p.takeNextStepIfDue(replica, recovery)
-}
-
-// needsOnlyReseat reports whether all that is known against the replica is that it does not follow the primary.
-func needsOnlyReseat(replica *Replica, symptom ag.Symptom) bool {
-	return symptom == ag.SymptomResolving || (symptom == ag.SymptomNotSynchronizing && !isConnected(replica.Replica))
+	return false
 }
 
 // reseatIfDue takes the first repair step, and repeats it in place of the later ones. It reports whether it has taken a
 // step.
 func (p *pass) reseatIfDue(replica *Replica, recovery *ag.Recovery) bool {
-	if recovery.Attempts > 0 && replica.RivalPrimary == "" && IsCutOff(replica.Replica, p.Primary) {
-		p.awaitNetwork(replica, recovery)
-		return false
+	if isConnectedSecondary(replica.Replica) {
+		return false // It can get no log before the primary has opened a database.
 	}
 
 	if retry, ok := p.stepAfterRefusedReseat(recovery); ok {
@@ -169,7 +178,7 @@ func (p *pass) takeNextStepIfDue(replica *Replica, recovery *ag.Recovery) bool {
 	// Give the previous step time to take effect.
 	if taken := int(recovery.Attempts); taken > 0 && taken <= len(steps) {
 		pause := steps[taken-1].pause
-		if skipsToRejoinAfterRefusal(recovery, nextIndex) {
+		if skipsStepsAfterRefusal(recovery, nextIndex) {
 			pause = min(pause, refusedReseatPause) // A refused step has no effect to wait for.
 		}
 
@@ -220,12 +229,10 @@ func (p *pass) reportLongPause(replica *Replica, recovery *ag.Recovery, pause ti
 		advice.Do("Remove the cause. To start the repair over at once", commands.RestartReplica(replica.Name))))
 }
 
-// skipsToRejoinAfterRefusal reports whether SQL Server has refused the last step with Msg 41104, and the milder steps
-// that are left are passed over.
-func skipsToRejoinAfterRefusal(recovery *ag.Recovery, nextIndex int32) bool {
-	skipsToRejoin := nextIndex == rejoinStepIndex && nextIndex > recovery.Attempts
-
-	return skipsToRejoin && recovery.LastMsg == ag.MsgResourcePreviousError
+// skipsStepsAfterRefusal reports whether SQL Server has refused the last step with Msg 41104, and milder steps are
+// passed over.
+func skipsStepsAfterRefusal(recovery *ag.Recovery, nextIndex int32) bool {
+	return nextIndex > recovery.Attempts && recovery.LastMsg == ag.MsgResourcePreviousError
 }
 
 // allowDiscardOrReportWhyNot reports whether a step that can discard the replica's copies may be taken now. stepKind is
@@ -288,30 +295,36 @@ func (p *pass) remainingWaitBeforeFirstStep(replica *Replica, recovery *ag.Recov
 		return 0
 	}
 
-	roleChangedAt := p.Memory.LastRoleChangeAt
-	triesOldPrimary := recovery.Symptom == ag.SymptomNotSynchronizing &&
-		p.timeSince(roleChangedAt) < oldPrimaryRetryWindow
+	// Waiting is useless for a replica that will not find the primary by itself.
+	needsReseat := recovery.Symptom == ag.SymptomResolving ||
+		(recovery.Symptom == ag.SymptomNotSynchronizing && p.isPrimaryNew())
 
-	// Waiting is useless for a replica that will not find the new primary by itself, unless it is a former primary.
-	needsReseat := recovery.Symptom == ag.SymptomResolving || triesOldPrimary
-	mayBeFormerPrimary := replica.Stale
+	var wait time.Duration
 
-	wait := formerPrimaryWait
-	if needsReseat && !mayBeFormerPrimary {
-		wait = 0
+	switch {
+	case !needsReseat:
+		wait = reconnectWait
+	case HasLeftUnnoticed(*replica.Replica):
+		wait = oldSessionWait
 	}
 
-	if HasLeftUnnoticed(*replica.Replica) {
-		wait = max(wait, oldSessionWait)
-	}
-
-	// The wait counts from the first symptom or from the last role change, whichever is later.
 	left := wait - p.timeSince(recovery.Since)
-	if wait > 0 && !roleChangedAt.IsZero() {
-		left = max(left, wait-p.timeSince(roleChangedAt))
+	if !mayBeFormerPrimary(replica) {
+		return left
 	}
 
-	return left
+	// Unless commits may be waiting for it, it also gets that time after its own return.
+	waited := p.timeSince(p.Memory.LastRoleChangeAt)
+	if !p.areCommitsBlocked() && p.Primary.Local.CommitWait == 0 {
+		waited = min(waited, p.timeSince(recovery.Since))
+	}
+
+	return max(left, formerPrimaryWait-waited)
+}
+
+// mayBeFormerPrimary reports whether the replica may have been the primary, and has not followed another since.
+func mayBeFormerPrimary(replica *Replica) bool {
+	return replica.Stale && replica.Local.Role == ag.RoleResolving
 }
 
 // takeStep adds the action of a repair step to the plan, and notes the step in the replica's recovery. It reports false
@@ -335,12 +348,10 @@ func (p *pass) takeStep(replica *Replica, recovery *ag.Recovery, nextStep step) 
 	case ag.RungEndpointOne:
 		action = ag.RestartEndpoints{Replicas: []string{replica.Name}}
 	case ag.RungBoth:
-		servers := []string{replica.Name}
+		action = ag.RestartEndpoints{Replicas: []string{replica.Name}}
 		if p.mayRestartPrimaryEndpoint() {
-			servers = append(servers, p.Primary.Name)
+			action = p.restartOfAllEndpoints(replica)
 		}
-
-		action = ag.RestartEndpoints{Replicas: servers}
 	case ag.RungRejoin:
 		action = ag.Rejoin{Replica: replica.Name, Guard: guard}
 	case ag.RungReseed:
@@ -350,7 +361,7 @@ func (p *pass) takeStep(replica *Replica, recovery *ag.Recovery, nextStep step) 
 		}
 
 		action = ag.Reseed{Replica: replica.Name, Databases: databases, Guard: guard}
-	case ag.RungWait, ag.RungResume, ag.RungBlocked:
+	case ag.RungWait, ag.RungEarlyReseat, ag.RungResume, ag.RungBlocked:
 		return false // These kinds have no action here.
 	}
 
@@ -359,6 +370,10 @@ func (p *pass) takeStep(replica *Replica, recovery *ag.Recovery, nextStep step) 
 	}
 
 	recovery.Rung = nextStep.kind
+	if nextStep.kind == ag.RungReseat {
+		recovery.Rung = reseatKind(replica)
+	}
+
 	recovery.LastAttemptAt = p.Now
 	p.addWait(nextStep.pause, "%s to rejoin as a secondary", replica.Name)
 
@@ -383,6 +398,13 @@ func (p *pass) mayRestartPrimaryEndpoint() bool {
 		replica := &p.Replicas[i]
 		if p.isBeingSeeded(replica) || replica.Reverting() {
 			return false // The seeding or the revert would start over.
+		}
+	}
+
+	for i := range p.Recoveries {
+		replica := unhealthy{Replica: p.findReplica(p.Recoveries[i].Replica), recovery: &p.Recoveries[i]}
+		if p.isMakingItsWay(replica) {
+			return false
 		}
 	}
 

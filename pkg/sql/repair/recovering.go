@@ -20,10 +20,14 @@ func (p *pass) isBusyRecovering(replica *Replica) bool {
 		return replica.Reverting() || !p.isRecoveryStalled(replica)
 	}
 
-	// The server shows no recovery, but the instance manager may have measured progress. That protects a connected
-	// replica at once. A disconnected one first gets one re-seat, which interrupts nothing.
+	// The server shows no recovery, but the instance manager may have measured progress. A replica that does not
+	// follow this primary yet first gets one re-seat, which interrupts nothing.
 	recovery := p.Memory.Recovery(replica.Name)
 	hadFirstReseat := recovery != nil && recovery.Attempts > 0
+
+	if p.isPrimaryNew() {
+		return replica.Manager.Backlog.Advancing() && hadFirstReseat && recovery.Rung == ag.RungReseat
+	}
 
 	return replica.Manager.Backlog.Advancing() && (hasStuckCopy(replica) || hadFirstReseat)
 }

@@ -52,8 +52,9 @@ func TestAReplicaThatRecoversIsNotInterrupted(t *testing.T) {
 			at(recoveryTimeout + formerPrimaryWait + time.Second)
 			snap.Replicas[0].Local.Role = ag.RoleSecondary
 
-			if got := text(at(recoveryTimeout + formerPrimaryWait +
-				firstReseatPause)); got != "restart endpoints [mssql-1]\n" {
+			if got := text(
+				at(recoveryTimeout + formerPrimaryWait + followTimeout),
+			); got != "restart endpoints [mssql-1]\n" {
 				t.Errorf("the step has not helped: %q", got)
 			}
 		})

@@ -7,8 +7,9 @@
 // An [ag.Recovery] is the stored state of one replica's repair, and its Rung is the kind of its last step.
 // Of an [ag.Replica], Local is what its own server reports, and SeenByPrimary is what the primary reports about it.
 //
-// Begin with [Next] in repair.go. Then read symptom.go (what is wrong), steps.go (the steps), help.go (which step is
-// next) and discard.go (the last steps, which can discard a copy). The other files handle one special case each.
+// Begin with [Next] in repair.go. Then read symptom.go (what is wrong), reattach.go (the first seconds of a new
+// primary), steps.go (the steps), help.go (which step is next) and discard.go (the last steps, which can discard a
+// copy). The other files handle one special case each.
 package repair
 
 import (
@@ -41,6 +42,8 @@ type Group struct {
 	Seedings []ag.SeedingSighting
 	// Recovering is the result of [TrackRecoveries] for this pass.
 	Recovering []ag.RecoverySighting
+	// EarlierReseats is [Plan].Reseats of the previous pass.
+	EarlierReseats ag.ReseatTimes
 	// Omit turns rules off. It is empty except in tests that prove that a rule is needed.
 	Omit ag.Omit
 }
@@ -84,6 +87,9 @@ type Plan struct {
 	Events   []ag.Event
 	// ManualResumes are the statements with which a person ends the blocks of suspended copies.
 	ManualResumes []ag.ManualResume
+	// AwaitsSecondaries is that of [ag.Decision].
+	AwaitsSecondaries bool
+	Reseats           ag.ReseatTimes
 }
 
 // Wait asks for another pass after Left at the latest. For says what is awaited.
@@ -92,13 +98,13 @@ type Wait struct {
 	For  string
 }
 
-// Next diagnoses every replica except the primary, and plans a repair step for one of the unhealthy ones.
+// Next diagnoses every replica except the primary, and plans the next repair step for the unhealthy ones.
 func Next(group Group) Plan {
-	p := &pass{Group: group}
+	p := &pass{Group: group, Plan: Plan{Reseats: group.EarlierReseats}}
 	p.diagnoseReplicas()
 
 	if group.MayRepair && group.Primary != nil {
-		p.repairOneReplica()
+		p.repairReplicas()
 	}
 
 	return p.Plan

@@ -255,25 +255,24 @@ func TestAReplicaWithARivalIsNotToldToFollow(t *testing.T) {
 	}
 }
 
-func TestTheRepairHasFewerStepsWhileTheDatabasesAreClosed(t *testing.T) {
+func TestARefusedReplicaIsRetriedForLessTimeWhileTheDatabasesAreClosed(t *testing.T) {
 	t.Parallel()
 
-	for k, want := range map[int32][2]string{1: {"re-seat", "take offline"}, 2: {"restart endpoints", "rejoin"}} {
-		latched := group(func(r *Replica) { r.Local.Role = ag.RoleResolving })
-		latched.Memory = ill(ag.SymptomResolving, 1, 0)
-		rec := &latched.Memory.Recoveries[0]
-		rec.Since = now.Add(-time.Minute)
-		rec.Rung = ag.RungReseatAgain
-		rec.LastMsg = ag.MsgResourcePreviousError
+	for k, want := range map[int32]string{1: "re-seat", 2: "take offline"} {
+		g := group(func(r *Replica) {
+			r.Local.Role = ag.RoleResolving
+			r.Synchronized = false
+		})
+		g.Primary.Local.RequiredToCommit = k
+		g.Memory = ill(ag.SymptomResolving, 1, 0)
 
-		behind := group(func(r *Replica) { r.SeenByPrimary.Databases[0].Sync = ag.SyncNotSynchronizing })
-		behind.Memory = ill(ag.SymptomNotSynchronizing, StepsThroughFirstRound, 0)
-		for i, g := range []Group{latched, behind} {
-			g.Primary.Local.RequiredToCommit = k
-			g.Replicas[1].Synchronized = false
-			if got := text(Next(g)); !strings.HasPrefix(got, want[i]) {
-				t.Errorf("k = %d: got %q, want %s", k, got, want[i])
-			}
+		recovery := &g.Memory.Recoveries[0]
+		recovery.Since = now.Add(-2 * shortRefusedReseatTimeout)
+		recovery.Rung = ag.RungReseatAgain
+		recovery.LastMsg = ag.MsgResourcePreviousError
+
+		if got := text(Next(g)); !strings.HasPrefix(got, want) {
+			t.Errorf("k = %d: got %q, want %s", k, got, want)
 		}
 	}
 }

@@ -2,13 +2,9 @@ package repair
 
 import (
 	"slices"
-	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
-
-// retainedCopyTimeout is how long a copy on a retained volume may make no progress after its replica has joined.
-const retainedCopyTimeout = 45 * time.Second
 
 // hasOutdatedVolume reports whether a replica was removed and added again, and the copies on its old volume are too old
 // to catch up. The primary then no longer has the log that they need (Msg 1412). No view shows that, so the sign is a
@@ -33,22 +29,21 @@ func hasUnjoinedRestoringCopy(replica *Replica) bool {
 	})
 }
 
-// reseedOutdated reseeds a replica that has come back with a volume that is too old to catch up. It reports whether it
-// has planned the reseed in this pass.
+// reseedOutdated reseeds a replica that has come back with a volume that is too old to catch up.
 //
 // The replica is treated like a new one: spec.automaticReseed is not needed, and the steps that interrupt the primary
 // are skipped.
-func (p *pass) reseedOutdated(replica *Replica, recovery *ag.Recovery) bool {
+func (p *pass) reseedOutdated(replica *Replica, recovery *ag.Recovery) {
 	if replica.WhyCopiesAreNeeded != "" { // Its copies may have data that the primary lacks.
 		p.blockRepair(recovery, whyKeepCopies(replica))
-		return false
+		return
 	}
 
 	// First give the copies time to catch up by themselves.
 	waited := min(p.timeSince(recovery.Since), p.timeSince(recovery.LastAttemptAt))
-	if left := retainedCopyTimeout - waited; left > 0 {
+	if left := followTimeout - waited; left > 0 {
 		p.addWait(left, "the copies on the retained volume of %s to follow", replica.Name)
-		return false
+		return
 	}
 
 	// The reseed was tried already, and has not helped.
@@ -56,16 +51,14 @@ func (p *pass) reseedOutdated(replica *Replica, recovery *ag.Recovery) bool {
 		p.blockRepair(recovery,
 			newHindrance("its volume is from before its removal", p.Policy.Commands().Rebuild(replica.Name)))
 
-		return false
+		return
 	}
 
 	if !p.takeStep(replica, recovery, standardSteps()[reseedStepIndex]) {
-		return false
+		return
 	}
 
 	recovery.Attempts = reseedStepIndex + 1
 	p.addEvent(ag.EventRecoveryStep,
 		"%s: the copies on its retained volume are too old to follow the primary, and are reseeded", replica.Name)
-
-	return true
 }

@@ -99,7 +99,7 @@ func TestASeedingThatNeverStartsIsRestartedEarlyOnce(t *testing.T) {
 // A seeding takes hours: what would end it is not done, and the other replicas are helped meanwhile.
 func TestASeedingKeepsOnlyItsOwnReplicaFromBeingHelped(t *testing.T) {
 	t.Parallel()
-	g := group(func(r *Replica) { r.SeenByPrimary.Databases[0].Sync = ag.SyncNotSynchronizing })
+	g := group(func(r *Replica) { r.SeenByPrimary.Connected = false })
 
 	g.Memory = ill(ag.SymptomNotSynchronizing, 4, 0) // the next step restarts both endpoints
 	g.Primary.Local.RequiredToCommit = 0

@@ -16,7 +16,7 @@ type step struct {
 // makesReplicaFollow reports whether, after this step, the replica follows whichever primary it finds.
 func (s step) makesReplicaFollow() bool {
 	switch s.kind {
-	case ag.RungReseat, ag.RungReseatAgain, ag.RungRejoin, ag.RungReseed:
+	case ag.RungReseat, ag.RungEarlyReseat, ag.RungReseatAgain, ag.RungRejoin, ag.RungReseed:
 		return true
 	case ag.RungWait, ag.RungOffline, ag.RungEndpointOne, ag.RungBoth, ag.RungResume, ag.RungBlocked:
 	}
@@ -31,6 +31,8 @@ const (
 	firstReseatPause = 15 * time.Second
 	// settleTime is the pause after a step that only prepares the next re-seat.
 	settleTime = 5 * time.Second
+	// primaryRestartPause is how long a primary needs to connect after a restart of its endpoint (FG 17.5).
+	primaryRestartPause = 10 * time.Second
 
 	// offlineRounds is the number of rounds of OFFLINE, a restart of both endpoints, and a re-seat.
 	offlineRounds = 5
@@ -41,8 +43,7 @@ const (
 	openingSteps  = 3
 	stepsPerRound = 3
 	// StepsThroughFirstRound is the number of steps up to the end of the first round, including the opening steps.
-	StepsThroughFirstRound  = openingSteps + stepsPerRound
-	stepsThroughSecondRound = StepsThroughFirstRound + stepsPerRound
+	StepsThroughFirstRound = openingSteps + stepsPerRound
 	// rejoinStepIndex and reseedStepIndex are positions in standardSteps. A re-seat lies between them.
 	rejoinStepIndex = openingSteps + stepsPerRound*offlineRounds
 	reseedStepIndex = rejoinStepIndex + 2
@@ -59,18 +60,17 @@ const (
 	// oldSessionWait delays the first re-seat of a replica whose restart the primary has not noticed. Commits wait
 	// then, and a re-seat can hold up its pass for seconds, so an earlier pass must report them.
 	oldSessionWait = 3 * time.Second
-	// oldPrimaryRetryWindow is how long after a role change a disconnected secondary is assumed to be still trying to
-	// connect to the old primary, which a re-seat corrects. Later, the network is the likely cause.
-	oldPrimaryRetryWindow = time.Minute
+	// reconnectWait is the time that a secondary gets to find its old primary again by itself.
+	reconnectWait = 10 * time.Second
 )
 
-// On most servers, Msg 41104 goes away after OFFLINE and repeated re-seats. On others it stays until both endpoints
-// have been restarted, so the repetition has a time limit.
+// Msg 41104 can mean that the primary has not connected yet, so the re-seat is repeated. It can also stay until both
+// endpoints have been restarted (FG 17.7), so the repetition has a time limit.
 const (
 	refusedReseatPause   = 3 * time.Second
-	refusedReseatTimeout = 90 * time.Second
+	refusedReseatTimeout = 30 * time.Second
 	// shortRefusedReseatTimeout applies if the later steps disturb nothing that works.
-	shortRefusedReseatTimeout = refusedReseatTimeout / 2
+	shortRefusedReseatTimeout = refusedReseatTimeout / 3
 )
 
 // stepAfterRefusedReseat returns the extra step for a replica that has refused its first re-seat with Msg 41104, or
@@ -129,8 +129,8 @@ func (p *pass) chooseSteps(replica *Replica, recovery *ag.Recovery) (steps []ste
 	return standardSteps(), p.nextStandardStep(replica, recovery, stepsTaken)
 }
 
-// nextStandardStep returns the index of the replica's next step in standardSteps. Normally that is stepsTaken. In three
-// cases the milder steps cannot help, and it skips ahead to the rejoin.
+// nextStandardStep returns the index of the replica's next step in standardSteps. Normally that is stepsTaken. It skips
+// the milder steps where they cannot help.
 func (p *pass) nextStandardStep(replica *Replica, recovery *ag.Recovery, stepsTaken int32) int32 {
 	if stepsTaken >= rejoinStepIndex {
 		return stepsTaken
@@ -141,11 +141,10 @@ func (p *pass) nextStandardStep(replica *Replica, recovery *ag.Recovery, stepsTa
 	staysRefused := refusesReseat && !p.mayRestartPrimaryEndpoint() && stepsTaken >= StepsThroughFirstRound
 
 	// If a connected copy stays stuck, the primary most likely no longer has the log that the copy needs (Msg 1412,
-	// FG 4.9). No view shows that. It is assumed after two rounds of steps, or after one if commits wait for the copy.
-	isNeededAfterOneRound := stepsTaken >= StepsThroughFirstRound &&
-		replica.Mode == ag.ModeSynchronous &&
-		p.areCommitsBlocked()
-	lacksLog := hasStuckCopy(replica) && (stepsTaken >= stepsThroughSecondRound || isNeededAfterOneRound)
+	// FG 4.9). No view shows that. It is assumed when the copy has had its time after both opening re-seats, or after
+	// the first if commits wait for the copy.
+	isNeeded := stepsTaken >= 1 && replica.Mode == ag.ModeSynchronous && p.areCommitsBlocked()
+	lacksLog := hasStuckCopy(replica) && (stepsTaken >= openingSteps || isNeeded)
 
 	// If a joined copy was dropped, SQL Server seeds a new one only after a rejoin.
 	needsNewCopy := hasDroppedCopy(replica.Replica) && stepsTaken >= 1
@@ -159,6 +158,11 @@ func (p *pass) nextStandardStep(replica *Replica, recovery *ag.Recovery, stepsTa
 	// that step blocks the repair, so that a person is asked at once.
 	if staysRefused && replica.MayHoldLostCommits {
 		return rejoinStepIndex
+	}
+
+	// A restart of the replica's endpoint alone does not end Msg 41104 (FG 17.7).
+	if refusesReseat && stepsTaken > 0 {
+		return max(stepsTaken, openingSteps)
 	}
 
 	return stepsTaken
@@ -225,7 +229,7 @@ func standardSteps() []step {
 	for range offlineRounds {
 		steps = append(steps,
 			step{kind: ag.RungOffline, pause: settleTime},
-			step{kind: ag.RungBoth, pause: settleTime},
+			step{kind: ag.RungBoth, pause: primaryRestartPause},
 			step{kind: ag.RungReseat, pause: pause},
 		)
 		pause = min(2*pause, maxRoundPause)

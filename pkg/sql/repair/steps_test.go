@@ -150,7 +150,7 @@ func TestRefusedReseatsEndSoonerIfNoSecondaryIsConnected(t *testing.T) {
 
 		g.Memory = ill(ag.SymptomResolving, 1, 0)
 		recovery := &g.Memory.Recoveries[0]
-		recovery.Since = now.Add(-time.Minute)
+		recovery.Since = now.Add(-2 * shortRefusedReseatTimeout)
 		recovery.Rung = ag.RungReseatAgain
 		recovery.LastMsg = ag.MsgResourcePreviousError
 

@@ -72,6 +72,12 @@ func (p *pass) updateRecovery(replica *Replica, recovery *ag.Recovery, symptom a
 		recovery.Since = p.Now
 	}
 
+	// A copy that was resumed needs a moment to follow, whatever was tried before.
+	if recovery.Symptom == ag.SymptomSuspended && symptom == ag.SymptomNotSynchronizing {
+		recovery.Attempts = 0
+		recovery.Since = p.Now
+	}
+
 	// When SQL Server has finished recovering the copies, the replica gets time to follow the primary by itself.
 	if recovery.Symptom == ag.SymptomRecovering && symptom != recovery.Symptom {
 		recovery.Since = p.Now

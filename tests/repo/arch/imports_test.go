@@ -229,7 +229,7 @@ func TestPureCore_NeverReadsAClock(t *testing.T) {
 // the actions that change it, fence or promote.
 func TestRepair_CannotGrantFenceOrPromote(t *testing.T) {
 	t.Parallel()
-	helps := []string{"Reseat", "TakeOffline", "RestartEndpoints", "Rejoin", "Reseed", "ResumeDatabase"}
+	helps := []string{"Reseat", "Reattach", "TakeOffline", "RestartEndpoints", "Rejoin", "Reseed", "ResumeDatabase"}
 	var not []string
 	actions := regexp.MustCompile(`(?m)^func \((\w+)\) action\(\)`)
 	used := regexp.MustCompile(`\bag\.(\w+)`)

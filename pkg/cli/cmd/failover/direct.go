@@ -148,7 +148,8 @@ func (o *Options) driveRequest(ctx context.Context, result *change.Result, reque
 			o.progress.Step("waiting for the old primary to rejoin as a secondary")
 		}
 
-		return isSettled(pass) || clk.Since(promotedAt) > rejoinTimeout
+		// Without the operator, nothing else would make the secondaries follow, for which commits wait.
+		return isSettled(pass) || (clk.Since(promotedAt) > rejoinTimeout && !pass.Decision.AwaitsSecondaries)
 	}
 
 	report, err := o.engine.Drive(driveCtx, o.groupKey(), clk, isFinished)
@@ -251,9 +252,9 @@ func (o *Options) showProgress(report agops.Report) {
 var errDirectTimeout = errors.New("timeout")
 
 // isSettled reports whether the engine has nothing left to do: no operation is in progress, the last pass took no
-// action, and every server that responds is a primary or a secondary.
+// action, no secondary is awaited, and every server that responds is a primary or a secondary.
 func isSettled(report agops.Report) bool {
-	if report.Authority.Operation != nil || len(report.Outcomes) > 0 {
+	if report.Authority.Operation != nil || len(report.Outcomes) > 0 || report.Decision.AwaitsSecondaries {
 		return false
 	}
 

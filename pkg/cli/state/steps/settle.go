@@ -13,8 +13,8 @@ import (
 // SettleTimeout limits the wait for a server to be as well as it was before the work.
 const SettleTimeout = 45 * time.Second
 
-// Settle takes the states that follow the operator's report of success. over is true once the old primary of a
-// switchover follows again, and a server that was healthy before the work is healthy again. After SettleTimeout it is
+// Settle takes the states that follow the operator's report of success. over is true once a new primary can commit,
+// the old primary of a switchover follows again, and a server that was healthy before the work is healthy again. After SettleTimeout it is
 // true anyway, and the update has a warning.
 func (t *Tracker) Settle(state server.View, now time.Time) (update Update, over bool) {
 	if t.finishedAt.IsZero() {
@@ -46,6 +46,14 @@ func Unsettled(step string) Line {
 
 // settlingActivity returns what is left to wait for after the work.
 func (t *Tracker) settlingActivity(state server.View) (current activity, isSettled bool) {
+	// Commits wait until a secondary follows the new primary.
+	isRoleChange := t.work.Job == Failover || t.work.Job == Switchover
+
+	available := meta.FindStatusCondition(state.Status().Conditions, v1alpha1.ConditionAvailable)
+	if isRoleChange && available != nil && available.Reason == v1alpha1.ReasonCommitsBlocked {
+		return step("waiting for the first commit", available.Message), false
+	}
+
 	// The old primary of a failover may never come back.
 	if t.work.Job == Failover {
 		return activity{}, true

@@ -276,7 +276,7 @@ func actionName(a ag.Action) string {
 		return "offline"
 	case ag.Promise:
 		return "promise"
-	case ag.Reseat:
+	case ag.Reseat, ag.Reattach:
 		return "reseat"
 	case ag.RestartEndpoints, ag.StartEndpoints:
 		return "endpoint"

@@ -275,6 +275,7 @@ func (l *ruleLoop) planSteps(
 		SteppingAside:                asideReplicas,
 		Leaving:                      leavingReplicas,
 		Disconnected:                 reading.Disconnected,
+		NotSuspended:                 reading.NotSuspended,
 		Stale:                        record.StaleReplicas,
 		IsConfigurationChangePending: reading.ConfigChangePendingFor > 0,
 		IsRecovering:                 reading.IsRecovering,

@@ -456,6 +456,7 @@ func TestOnlyWhatCopiesIsBeingSeeded(t *testing.T) {
 	now := time.Now()
 	for _, tt := range []struct {
 		name        string
+		hasJoined   bool
 		row         []any
 		want        bool
 		bytes, size int64
@@ -473,6 +474,12 @@ func TestOnlyWhatCopiesIsBeingSeeded(t *testing.T) {
 			want:  true,
 			bytes: 0,
 			size:  0,
+		},
+		{
+			name:      "a joined copy returns",
+			row:       []any{"ag1-1", "app", "CATCHUP", nil, now, nil, nil, nil},
+			hasJoined: true,
+			want:      false,
 		},
 		{
 			name:  "its primary died while it copied",
@@ -500,6 +507,7 @@ func TestOnlyWhatCopiesIsBeingSeeded(t *testing.T) {
 			t.Parallel()
 			view := primaryView()
 			view[1].Rows[1][5] = int64(0) // the copy on ag1-1 is NOT SYNCHRONIZING
+			view[1].Rows[1][2] = tt.hasJoined
 
 			view[2].Rows = [][]any{tt.row}
 			s := look(t, &fixture{

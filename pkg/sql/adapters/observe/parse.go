@@ -346,7 +346,13 @@ func isSeedingInProgress(row mssql.Row, remote ag.Remote, database string) bool 
 	// If this replica already receives the database's log, the bytes being copied go to another replica.
 	isBeingCopied := !row.Null("copied_bytes") && !receivesLog(remote, database)
 
-	return isBeingCopied || row.Text("current_state") == "CATCHUP"
+	// A joined copy that returns gets such a row too, which can stay for minutes without any seeding (FG 17.10).
+	hasJoined := slices.ContainsFunc(
+		remote.Databases,
+		func(d ag.Database) bool { return d.Name == database && d.Joined },
+	)
+
+	return isBeingCopied || (row.Text("current_state") == "CATCHUP" && !hasJoined)
 }
 
 // receivesLog reports whether the replica has a copy of the database that is synchronized or synchronizing.
