@@ -28,8 +28,7 @@ type Summary struct {
 	// full backup in the store yet.
 	Databases int `json:"databases"`
 	Waiting   int `json:"waiting,omitempty"`
-	// From and Until bound the newest time in which all databases with a log chain can be restored to every moment. If
-	// From is the later one, they have no such time in common.
+	// From and Until are those of the [Headline] of these databases. Both are zero while one of them cannot be restored.
 	From  time.Time `json:"from,omitzero"`
 	Until time.Time `json:"until,omitzero"`
 	// LastFull is the oldest of the databases' newest full backups.
@@ -200,6 +199,8 @@ type DatabaseTimeline struct {
 	LastFull         time.Time `json:"lastFull,omitzero"`
 	LastDifferential time.Time `json:"lastDifferential,omitzero"`
 	LastLog          time.Time `json:"lastLog,omitzero"`
+	// SavedUntil is [Restorable.SavedUntil], if a window is marked LiveLog.
+	SavedUntil time.Time `json:"savedUntil,omitzero"`
 	// Fulls has the ends of its newest full backups, oldest first and at most [MaxFulls].
 	Fulls []time.Time `json:"fulls,omitempty"`
 	// Bytes is the size of its backups in the store, and RawBytes that of its newest full backup without compression.
@@ -217,7 +218,12 @@ type Window struct {
 	// BesideGroup is true for a database outside the group while the group had one of that name. A restore by that name
 	// does not use this window.
 	BesideGroup bool `json:"besideGroup,omitempty"`
+	// LiveLog is true if the log of the live database continues the window until now.
+	LiveLog bool `json:"liveLog,omitempty"`
 }
+
+// Contains reports whether the store alone can restore a moment with this window.
+func (w Window) Contains(at time.Time) bool { return !at.Before(w.From) && !at.After(w.Until) }
 
 // WindowsOfName returns the spans of time to which the database can be restored by its name. It leaves out the spans in
 // which the database was outside the group, while the name belonged to one of the group's databases.

@@ -79,6 +79,10 @@ type Report struct {
 	// Volumes is the use of the volumes that can be measured.
 	Volumes []ag.VolumeUse  `json:"volumes,omitempty"`
 	Backups *backup.Summary `json:"backups,omitempty"`
+	// Restorable has the user databases for whose backups this manager is responsible, if the operator takes them.
+	Restorable []backup.Restorable `json:"restorable,omitempty"`
+	// Now is the time on the manager's clock, by which the times of backups are taken.
+	Now time.Time `json:"now,omitzero"`
 	// Uploading is as in ag.ManagerStatus.
 	Uploading bool `json:"uploading,omitempty"`
 	// KeyVersion is the newest one in the pod's keytab. It is absent without a keytab.
