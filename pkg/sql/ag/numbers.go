@@ -21,6 +21,8 @@ var (
 		SuspendedByUser, SuspendedByPartner, "SUSPEND_FROM_REDO", "SUSPEND_FROM_CAPTURE",
 		"SUSPEND_FROM_APPLY", SuspendedBeforeRestart, "SUSPEND_FROM_UNDO", SuspendedLogsDiffer, SuspendedNoCommonLog,
 	}
+	// RecoveryModels is recovery_model of sys.databases, which begins with 1.
+	RecoveryModels = []string{"", "FULL", "BULK_LOGGED", "SIMPLE"}
 	// DatabaseStates is state of sys.databases, and database_state of copies.
 	DatabaseStates = []DatabaseState{
 		DatabaseOnline, DatabaseRestoring, DatabaseRecovering, DatabaseRecoveryPending,

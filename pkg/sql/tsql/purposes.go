@@ -251,13 +251,13 @@ var purposes = []Purpose{
 			"FullBackups", "LastLogBackup", "UnsavedLogs", "HeldLogs", "PersistentFiles", "Product", "ProductVersion",
 			"ServerIdentity", "FilesOfLimitedDatabases", "FreePages", "ActiveLog", "LockWaits", "DatabasesWithFilesOf",
 			"ServerCollation", "UncopiedObjects", "Inventory", "ErrorLog", "OwnAndEmpty", "Open",
-			"UnencryptedSessions",
+			"UnencryptedSessions", "DatabaseCatalog", "LastBackups",
 		},
 	},
 	{
 		Step:   "dropping a database",
 		Effect: "the database or a copy of it stays",
-		names:  []string{"DatabaseUsers", "DropDatabase", "DropLeftCopy", "DropLeftCopyOnPrimary"},
+		names:  []string{"DatabaseUsers", "DropDatabase", "DropLeftCopy", "DropLeftCopyOnPrimary", "DropKeptDatabase"},
 	},
 	{
 		Step:   "taking backups",

@@ -14,6 +14,14 @@ func DropRestoredCopy(name string) string {
 	)
 }
 
+// DropKeptDatabase drops the database that a replacement has kept. It is refused unless the database has this GUID, is
+// online and read-only, and is in no group. It fails with error 3702 while the database is in use.
+func DropKeptDatabase(name, guid string) string {
+	isStillKept := isOnlineWithGUID(name, guid, " AND d.replica_id IS NULL AND d.is_read_only = 1")
+
+	return named("DropKeptDatabase", runOrRefuse(isStillKept, DropManually(name)))
+}
+
 // DropManually is the statement with which a person drops a database.
 func DropManually(name string) string { return "DROP DATABASE " + Ident(name) }
 
