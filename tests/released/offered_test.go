@@ -116,6 +116,7 @@ func managers() Facts {
 		managerapi.PathTask, managerapi.PathDatabases, managerapi.PathDatabase, managerapi.PathObjects,
 		managerapi.PathStrayFiles, managerapi.PathFinalObjects,
 		managerapi.PathBackupFacts, managerapi.PathReport, managerapi.PathBackups, managerapi.PathDirectory,
+		managerapi.PathInventory,
 	} {
 		f["path "+path] = "yes"
 	}

@@ -58,6 +58,7 @@ type Monitor struct {
 	// progressTracker is used only by QueueLoop.
 	progressTracker progressTracker
 	directoryCheck  directoryCheck
+	inventory       inventoryReadings
 	resolver        srvResolver
 }
 

@@ -106,6 +106,7 @@ func (m *Monitor) Serve(ctx context.Context, l net.Listener) error {
 	open.HandleFunc("GET /ready", probe(func() error { return Ready(m.View.Snapshot(), m.Clock.Now().Mono) }))
 	mux.HandleFunc("GET "+managerapi.PathReport, m.ServeReport)
 	mux.HandleFunc("GET "+managerapi.PathDirectory, m.serveDirectory)
+	mux.HandleFunc("GET "+managerapi.PathInventory, m.serveInventory)
 
 	if m.deps.Backups != nil {
 		mux.HandleFunc("GET "+managerapi.PathBackups, m.deps.Backups.ServeTimeline)
