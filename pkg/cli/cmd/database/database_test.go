@@ -227,10 +227,10 @@ func TestList_NamesWhatAFailoverWouldLeaveBehind(t *testing.T) {
 	}
 
 	want := []string{
-		"DATABASE REPLICAS DECLARED BY REASON",
-		"billing - spec.databases -",
-		"crm - - OnPrimaryOnly",
-		"orders - orders -",
+		"DATABASE REPLICAS STATE RECOVERY SIZE LAST BACKUP DECLARED BY REASON",
+		"billing ? ? ? ? ? spec.databases -",
+		"crm ? ? ? ? ? - OnPrimaryOnly",
+		"orders ? ? ? ? ? orders -",
 	}
 	if code != exit.OK || !slices.Equal(got, want) {
 		t.Errorf("exit %d\n%s%s", code, out, errOut)
@@ -274,7 +274,7 @@ func TestList_NamesASuspectDatabaseOfAnInstance(t *testing.T) {
 	a.Add(t, i)
 
 	if _, out, errOut := run(t, a, "database", "list", "one"); !strings.Contains(oneLine(out),
-		"shop - - DatabaseUnusable") ||
+		"shop ? ? ? ? ? - DatabaseUnusable") ||
 		!strings.Contains(errOut, "SUSPECT") {
 		t.Error(out, errOut)
 	}

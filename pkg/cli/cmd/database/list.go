@@ -4,18 +4,14 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
-
-	"k8s.io/apimachinery/pkg/api/meta"
+	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/kube/cluster"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/state/status"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/terminal/iostreams"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/topics/declared"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
@@ -38,47 +34,79 @@ type Item struct {
 	Differences []string `json:"differences,omitempty"`
 	// Import is set while the database is being imported, and after that has failed.
 	Import *status.Import `json:"import,omitempty"`
+	// Copies has an entry for each replica that is known to have a database of this name, also for an instance.
+	Copies []Copy `json:"copies"`
+	// UnknownOn are the replicas that have not listed their databases.
+	UnknownOn []string `json:"unknownOn,omitempty"`
+
+	// object is nil unless a SQLServerDatabase declares the database.
+	object *v1alpha1.SQLServerDatabase
+	rows   []row
+}
+
+// Copy is a database on one replica. What is unknown is empty or null.
+type Copy struct {
+	Replica       string           `json:"replica"`
+	InGroup       bool             `json:"inGroup"`
+	State         ag.DatabaseState `json:"state"`
+	RecoveryModel string           `json:"recoveryModel"`
+	// SizeBytes is the size of the data and log files.
+	SizeBytes  *int64      `json:"sizeBytes"`
+	LastBackup *LastBackup `json:"lastBackup"`
+}
+
+// LastBackup is the newest backup of a database, of any type.
+type LastBackup struct {
+	// At is when it ended. It is absent if there is no backup.
+	At time.Time `json:"at,omitzero"`
+	// Limit is set if the operator takes the backups, and cannot restore the database to every moment.
+	Limit backup.Limit `json:"limit,omitempty"`
 }
 
 // listCommand defines `database list`.
 var listCommand = declared.List[Item]{
-	Noun:   "database",
-	Kind:   "DatabaseList",
-	Short:  "List the databases of a group or instance, and which of them a failover would leave behind",
-	Header: []string{"DATABASE", "REPLICAS", "DECLARED BY", "REASON"},
-	Row: func(item Item) []string {
-		replicas := slices.Clone(item.Replicas)
-		for _, replica := range item.OnlyOn {
-			replicas = append(replicas, replica+" (not replicated)")
-		}
+	Noun:  "database",
+	Kind:  "DatabaseList",
+	Short: "List the databases of a group or instance, and which of them a failover would leave behind",
+	Long: `List the user databases of every replica, with their state, recovery model, size and last backup. That includes restored copies, and the databases that restore --replace has kept.
 
-		return []string{item.Name, strings.Join(replicas, ", "), item.DeclaredBy, item.Reason}
-	},
-	EmptyMessage: "has no databases that are declared or in the group.",
+SIZE counts the data and log files. LAST BACKUP is from the store if the operator takes the backups, and otherwise from msdb. A question mark means that a replica has not told.
+
+If a server has more than ten rows, equal ones are folded into one, with their total size and the oldest of their last backups.`,
+	NameOf:       func(item Item) string { return item.Name },
+	Header:       listHeader,
+	Rows:         tabulate,
+	FoldedRows:   tabulateFolded,
+	EmptyMessage: "has no known databases.",
 	OwnerOf:      func(item *Item) *declared.Owner { return &item.Owner },
-	Items: func(ctx context.Context, call *change.Call) ([]Item, error) {
-		objects, err := listDatabaseObjects(ctx, call)
-		if err != nil {
-			return nil, err
-		}
+	Items:        readItems,
+}
 
-		var copies []managerapi.Copy
-		if call.Instance == nil && call.Group.Status.PrimaryReplica != "" {
-			if copies, err = fetchCopies(ctx, call); err != nil {
-				fmt.Fprintf(call.Streams.ErrOut, "%s cannot ask %s which databases it has: %v\n",
-					call.Streams.Mark(iostreams.MarkWarn), call.Group.Status.PrimaryReplica, err)
-			}
-		}
+// readItems returns the databases of the call's server, and prints the warnings about them.
+func readItems(ctx context.Context, call *change.Call) ([]Item, error) {
+	objects, err := listDatabaseObjects(ctx, call)
+	if err != nil {
+		return nil, err
+	}
 
-		found := buildItems(call.View, copies, objects)
-		for _, item := range found {
-			for _, text := range item.listWarnings() {
-				fmt.Fprintf(call.Streams.ErrOut, "%s %s: %s\n", call.Streams.Mark(iostreams.MarkWarn), item.Name, text)
-			}
-		}
+	found, err := takeSurvey(ctx, call)
+	if err != nil {
+		return nil, err
+	}
 
-		return found, nil
-	},
+	mark := call.Streams.Mark(iostreams.MarkWarn)
+	for _, text := range found.listWarnings() {
+		fmt.Fprintf(call.Streams.ErrOut, "%s %s\n", mark, text)
+	}
+
+	items := buildItems(found, objects)
+	for _, item := range items {
+		for _, text := range item.listWarnings() {
+			fmt.Fprintf(call.Streams.ErrOut, "%s %s: %s\n", mark, item.Name, text)
+		}
+	}
+
+	return items, nil
 }
 
 // listWarnings returns the warnings that `database list` prints about a database, besides its row in the table: the
@@ -95,24 +123,6 @@ func (item Item) listWarnings() []string {
 	return item.Differences
 }
 
-// fetchCopies returns the database copies that the primary's instance manager sees.
-func fetchCopies(ctx context.Context, call *change.Call) ([]managerapi.Copy, error) {
-	config, err := call.Factory.RESTConfig()
-	if err != nil {
-		return nil, err
-	}
-
-	managers, err := cluster.NewManagers(config)
-	if err != nil {
-		return nil, err
-	}
-
-	primary := call.Group.Status.PrimaryReplica
-	response := cluster.AskManagers(ctx, managers, call.Namespace, []string{primary})[primary]
-
-	return response.Report.Copies, response.Err
-}
-
 // listDatabaseObjects returns the SQLServerDatabase objects that belong to the server.
 func listDatabaseObjects(ctx context.Context, call *change.Call) ([]v1alpha1.SQLServerDatabase, error) {
 	var all v1alpha1.SQLServerDatabaseList
@@ -121,86 +131,4 @@ func listDatabaseObjects(ctx context.Context, call *change.Call) ([]v1alpha1.SQL
 	return slices.DeleteFunc(all.Items, func(object v1alpha1.SQLServerDatabase) bool {
 		return object.Spec.ServerRef.Name != call.Name
 	}), err
-}
-
-// buildItems returns the rows of `database list`, sorted by name. It merges the copies that the primary reports, the
-// server's spec and status, and the SQLServerDatabase objects. If several of them give a reason for one database, the
-// later one wins, except that an object does not replace the reason Stranded (the database is on secondaries only,
-// outside the group).
-func buildItems(view server.View, copies []managerapi.Copy, objects []v1alpha1.SQLServerDatabase) []Item {
-	var items []Item
-
-	// itemFor returns the item of a database, and adds the item if it is missing.
-	itemFor := func(name string) *Item {
-		i := slices.IndexFunc(items, func(item Item) bool { return strings.EqualFold(item.Name, name) })
-		if i < 0 {
-			i = len(items)
-			items = append(items, Item{Name: name, Replicas: []string{}})
-		}
-
-		return &items[i]
-	}
-	for _, replicaCopy := range copies {
-		item := itemFor(replicaCopy.Database)
-		// Only a copy with a synchronization state is listed.
-		if replicaCopy.Sync != "" {
-			item.Replicas = append(item.Replicas, replicaCopy.Replica)
-		}
-	}
-
-	if group := view.Group; group != nil {
-		for _, database := range group.Status.OutsideDatabases {
-			item := itemFor(database.Name)
-			item.Reason = database.Reason
-			item.Message = database.Message
-		}
-
-		for _, entry := range group.Status.Unreplicated {
-			for _, name := range entry.Databases {
-				item := itemFor(name)
-				item.OnlyOn = append(item.OnlyOn, entry.Replica)
-			}
-		}
-
-		for _, database := range group.Spec.Databases {
-			itemFor(database.Name).DeclaredBy = "spec.databases"
-		}
-
-		if contained := ag.Contained(group.Contained()); contained != "" {
-			itemFor(contained.Master()).DeclaredBy = "spec.contained"
-			itemFor(contained.MSDB()).DeclaredBy = "spec.contained"
-		}
-	} else {
-		for _, name := range view.Instance.Status.InspectionCopies {
-			itemFor(name)
-		}
-	}
-
-	for i := range objects {
-		item := itemFor(objects[i].DatabaseName())
-		item.DeclaredBy = objects[i].Name
-
-		item.Differences = objects[i].Status.Differences
-		item.Import = status.ImportOf(&objects[i])
-
-		ready := meta.FindStatusCondition(objects[i].Status.Conditions, v1alpha1.ConditionReady)
-		if ready != nil && ready.Status != "True" && item.Reason != v1alpha1.ReasonStranded {
-			item.Reason = ready.Reason
-			item.Message = ready.Message
-		}
-	}
-
-	for _, database := range view.UnavailableDatabases() {
-		item := itemFor(database.Name)
-		item.Reason = database.Reason
-		item.Message = database.Message()
-	}
-
-	slices.SortFunc(items, func(a, b Item) int { return strings.Compare(a.Name, b.Name) })
-
-	if items == nil {
-		items = []Item{}
-	}
-
-	return items
 }

@@ -33,17 +33,12 @@ type Item struct {
 
 // listCommand defines `login list`.
 var listCommand = declared.List[Item]{
-	Noun:   "login",
-	Kind:   "LoginList",
-	Short:  "List the declared logins of a group or instance, with their databases and connection Secrets",
-	Header: []string{"LOGIN", "DATABASES", "SECRET", "REASON"},
-	Row: func(item Item) []string {
-		if item.Reason == "" && len(item.Differences) > 0 {
-			item.Reason = "differs from the spec (see -o yaml)"
-		}
-
-		return []string{item.Name, item.describeAccess(), item.Secret, item.Reason}
-	},
+	Noun:         "login",
+	Kind:         "LoginList",
+	Short:        "List the declared logins of a group or instance, with their databases and connection Secrets",
+	Header:       []string{"LOGIN", "DATABASES", "SECRET", "REASON"},
+	Rows:         tabulate,
+	NameOf:       func(item Item) string { return item.Name },
 	EmptyMessage: "has no declared logins. Logins that were created with T-SQL are not listed.",
 	OwnerOf:      func(item *Item) *declared.Owner { return &item.Owner },
 	Items: func(ctx context.Context, call *change.Call) ([]Item, error) {
@@ -55,6 +50,20 @@ var listCommand = declared.List[Item]{
 
 		return items, err
 	},
+}
+
+// tabulate returns one row for each login.
+func tabulate(items []Item) [][]string {
+	rows := make([][]string, 0, len(items))
+	for _, item := range items {
+		if item.Reason == "" && len(item.Differences) > 0 {
+			item.Reason = "differs from the spec (see -o yaml)"
+		}
+
+		rows = append(rows, []string{item.Name, item.describeAccess(), item.Secret, item.Reason})
+	}
+
+	return rows
 }
 
 // newItem converts a SQLServerLogin to its entry in `login list`: the declared and the actual access, the connection

@@ -178,11 +178,18 @@ func managerError(resp *http.Response, body []byte) error {
 		return stillListingError{err}
 	}
 
+	if resp.StatusCode == http.StatusNotFound {
+		return unknownPathError{err}
+	}
+
 	return err
 }
 
 // stillListingError is the response of an instance manager that has not finished reading its archive.
 type stillListingError struct{ error }
+
+// unknownPathError is the response of an instance manager that does not serve a path.
+type unknownPathError struct{ error }
 
 // errUnreachable means that the API server could not reach the pod in time.
 var errUnreachable = errors.New("the API server cannot reach its instance manager")

@@ -36,13 +36,21 @@ type List[T any] struct {
 	// Noun is the noun for an item, Kind is the kind of the document, and Short is the help line.
 	Noun, Kind, Short string
 	Items             func(context.Context, *change.Call) ([]T, error)
-	// Header holds the column titles, and Row returns the cells of an item. The first cell must be the item's name.
+	// Long is the help text. It can be empty.
+	Long   string
+	NameOf func(T) string
+	// Header holds the column titles, and Rows returns the cells for the items of one server.
 	Header []string
-	Row    func(T) []string
+	Rows   func([]T) [][]string
+	// FoldedRows is like Rows, but may give equal items one row. If it is set, Rows is used only with --verbose.
+	FoldedRows func([]T) [][]string
 	// EmptyMessage is printed after the server's name if it has no items.
 	EmptyMessage string
 	// OwnerOf returns the place where an item names its server.
 	OwnerOf func(*T) *Owner
+
+	// verbose is the value of the flag.
+	verbose bool
 }
 
 // Owner is the group or instance of an item. It is set only in a list without the name of a server.
@@ -66,6 +74,7 @@ func (l List[T]) Command(f factory.Factory, s *iostreams.IOStreams) *cobra.Comma
 	cmd := &cobra.Command{
 		Use:   "list [NAME]",
 		Short: l.Short,
+		Long:  l.Long,
 		Example: fmt.Sprintf(`  %[1]s %[2]s list demo
 
   # of all groups and instances
@@ -91,6 +100,10 @@ func (l List[T]) Command(f factory.Factory, s *iostreams.IOStreams) *cobra.Comma
 	output.AddTo(cmd)
 	selected.AddTo(cmd)
 
+	if l.FoldedRows != nil {
+		cmd.Flags().BoolVarP(&l.verbose, "verbose", "v", false, "Give each "+l.Noun+" its own row")
+	}
+
 	return cmd
 }
 
@@ -113,12 +126,34 @@ func (l List[T]) printItemsOfServer(ctx context.Context, call *change.Call, outp
 		return nil
 	}
 
-	rows := make([][]string, 0, len(items))
-	for _, item := range items {
-		rows = append(rows, l.Row(item))
+	rows, isFolded := l.tabulate(items)
+
+	return writeTable(call.Streams, l.Header, rows, isFolded)
+}
+
+// tabulate returns the rows for the items of one server, and whether some of them stand for several items.
+func (l List[T]) tabulate(items []T) (rows [][]string, isFolded bool) {
+	rows = l.Rows(items)
+	if l.FoldedRows == nil || l.verbose {
+		return rows, false
 	}
 
-	return ui.WriteTable(call.Streams.Out, l.Header, rows)
+	folded := l.FoldedRows(items)
+
+	return folded, len(folded) < len(rows)
+}
+
+// writeTable prints a table, and says how to unfold it if it is folded.
+func writeTable(streams *iostreams.IOStreams, header []string, rows [][]string, isFolded bool) error {
+	if err := ui.WriteTable(streams.Out, header, rows); err != nil {
+		return err
+	}
+
+	if isFolded {
+		fmt.Fprintln(streams.ErrOut, "Equal rows are folded; -v lists each.")
+	}
+
+	return nil
 }
 
 // writeDocument prints the items in the format that -o selects.
@@ -127,7 +162,7 @@ func (l List[T]) writeDocument(w io.Writer, output *ui.Output, items []T) error 
 
 	names := make([]string, 0, len(items))
 	for _, item := range items {
-		names = append(names, l.Noun+"/"+l.Row(item)[0])
+		names = append(names, l.Noun+"/"+l.NameOf(item))
 	}
 
 	return output.Write(w, document[T]{APIVersion: cmdline.APIVersion, Kind: l.Kind, Items: items}, compact, names...)

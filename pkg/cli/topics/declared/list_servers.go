@@ -32,6 +32,9 @@ func (l List[T]) printItemsOfServers(
 		fmt.Fprintf(streams.ErrOut, "%s %s\n", streams.Mark(iostreams.MarkWarn), warning)
 	}
 
+	var rows [][]string
+	var isFolded bool
+
 	items := []T{}
 	for _, object := range servers.Items {
 		found, err := l.readOwnedItems(ctx, call, object)
@@ -40,6 +43,13 @@ func (l List[T]) printItemsOfServers(
 		}
 
 		items = append(items, found...)
+
+		serverRows, isServerFolded := l.tabulate(found)
+		isFolded = isFolded || isServerFolded
+
+		for _, row := range serverRows {
+			rows = append(rows, append([]string{object.GetNamespace() + "/" + object.GetName()}, row...))
+		}
 	}
 
 	switch {
@@ -50,13 +60,7 @@ func (l List[T]) printItemsOfServers(
 		return nil
 	}
 
-	rows := make([][]string, 0, len(items))
-	for _, item := range items {
-		owner := l.OwnerOf(&item)
-		rows = append(rows, append([]string{owner.Namespace + "/" + owner.Server}, l.Row(item)...))
-	}
-
-	return ui.WriteTable(streams.Out, append([]string{"SERVER"}, l.Header...), rows)
+	return writeTable(streams, append([]string{"SERVER"}, l.Header...), rows, isFolded)
 }
 
 // readOwnedItems returns the items of one of several servers, with their owner set. It prints the warnings about them
