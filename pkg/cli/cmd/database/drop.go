@@ -3,7 +3,6 @@ package database
 import (
 	"context"
 	"fmt"
-	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -33,12 +32,15 @@ func newDropCommand(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
 	o := &dropOptions{Call: change.Call{Factory: f, Streams: s, Verb: "database drop"}}
 	cmd := &cobra.Command{
 		Use:   "drop NAME DATABASE",
-		Short: "Drop a restored copy of a database, and its object",
-		Long: `Drop a copy that restore has made to look at, on the replica that has it, and delete its object. You confirm by typing its name.
+		Short: "Drop a restored copy of a database, or the database that restore --replace has kept",
+		Long: `Drop a copy that restore has made to look at, and delete its object. Or drop the old database that restore --replace has kept. The command finds the replica that has the database. You confirm by typing its name.
 
-Any other database is refused, also a copy that was kept with database add. The command logs in as sa, as sql does.`,
-		Example: fmt.Sprintf(`  %[1]s database drop demo orders_1400`, f.Name()),
-		Args:    arguments.Between(2, 2, "group or instance, database"),
+Any other database is refused, also a copy that was kept with database add, and an old database that you have made writable. The command logs in as sa, as sql does.`,
+		Example: fmt.Sprintf(`  %[1]s database drop demo orders_1400
+
+  # after restore --replace
+  %[1]s database drop demo orders_before_20261217_140500`, f.Name()),
+		Args: arguments.Between(2, 2, "group or instance, database"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			o.Name = args[0]
 			o.database = args[1]
@@ -51,40 +53,35 @@ Any other database is refused, also a copy that was kept with database add. The 
 	return cmd
 }
 
-// findRestoredCopy loads the server, and returns the database's object. It refuses a database that is not
-// a completely restored copy.
-func (o *dropOptions) findRestoredCopy(ctx context.Context) (*v1alpha1.SQLServerDatabase, error) {
+// run drops a restored copy, which has an object, or a database that a replacement has kept, which has none.
+func (o *dropOptions) run(ctx context.Context, result *change.Result) error {
 	if err := o.LoadAny(ctx); err != nil {
-		return nil, err
+		return err
 	}
 
 	if err := o.CheckAwake(); err != nil {
-		return nil, err
+		return err
 	}
 
 	objects, err := listDatabaseObjects(ctx, &o.Call)
 	if err != nil {
-		return nil, err
+		return err
 	}
 
-	object := findByDatabaseName(objects, o.database)
+	if object := findByDatabaseName(objects, o.database); object != nil {
+		return o.dropRestoredCopy(ctx, result, object)
+	}
+
+	return o.dropKept(ctx, result, objects)
+}
+
+// checkRestoredCopy refuses a database that is not a completely restored copy.
+func (o *dropOptions) checkRestoredCopy(object *v1alpha1.SQLServerDatabase) error {
 	name := backups.Printable(o.database)
 
 	switch {
-	case object == nil:
-		hint := "to see the databases: " + o.Command("database list", o.Name) +
-			"\nto drop one that is no restored copy, with all its data: " +
-			o.Command("sql", o.Name, "-Q", tsql.DropManually(o.database))
-		// restore --replace keeps the old database under such a name.
-		if strings.Contains(o.database, "_before_") {
-			hint = "to drop a database that restore --replace has kept (add --replica if the primary has " +
-				"changed since): " +
-				o.Command("sql", o.Name, "-Q", tsql.DropManually(o.database))
-		}
-
-		return nil, exit.Errorf(exit.NotFound, hint, "%s has no restored copy %s", o.Name, name)
 	case object.Spec.RestoreFrom != nil && (object.RestoreAsked() || object.Restoring()):
-		return nil, exit.Errorf(exit.Refused,
+		return exit.Errorf(exit.Refused,
 			"to cancel it: "+backups.CancelRestoreCommand(o.Factory.Program(), object),
 			"cannot drop %s: its restore has not ended", name)
 	// Beside marks a copy to look at, which is on one replica only and has no backups.
@@ -94,16 +91,19 @@ func (o *dropOptions) findRestoredCopy(ctx context.Context) (*v1alpha1.SQLServer
 			hint += "; it is dropped only if you first set spec.deletionProtection of " + o.Name + " to false"
 		}
 
-		return nil, exit.Errorf(exit.Refused, hint, "cannot drop %s: it is not a restored copy", name)
+		return exit.Errorf(exit.Refused, hint, "cannot drop %s: it is not a restored copy", name)
 	default:
-		return object, nil
+		return nil
 	}
 }
 
-// run asks for confirmation, drops the restored copy, and then deletes its object.
-func (o *dropOptions) run(ctx context.Context, result *change.Result) error {
-	object, err := o.findRestoredCopy(ctx)
-	if err != nil {
+// dropRestoredCopy asks for confirmation, drops the restored copy, and then deletes its object.
+func (o *dropOptions) dropRestoredCopy(
+	ctx context.Context,
+	result *change.Result,
+	object *v1alpha1.SQLServerDatabase,
+) error {
+	if err := o.checkRestoredCopy(object); err != nil {
 		return err
 	}
 
@@ -160,18 +160,29 @@ func (o *dropOptions) dropCopy(ctx context.Context, admin *connection.Admin, rep
 		return nil
 	}
 
-	args := []string{o.Name, "-Q", tsql.DropManually(name)}
-	if o.Group != nil {
-		args = append(args, "--replica", replica)
-	}
+	return o.explainFailedDrop(err, replica, name, "it is in the group, or is no longer marked as a restored copy")
+}
 
+// explainFailedDrop adds a hint to the error of a statement that drops a database. whyRefused is the message for a
+// refusal by the statement's guard.
+func (o *dropOptions) explainFailedDrop(err error, replica, name, whyRefused string) error {
 	if mssql.AsError(err).Kind == ag.ErrGuard {
-		return exit.Errorf(exit.Refused, "if you need nothing in it: "+o.Command("sql", args...),
-			"cannot drop %s: it is in the group, or is no longer marked as a restored copy", backups.Printable(name))
+		return exit.Errorf(exit.Refused, o.manualDropHint(replica, name),
+			"cannot drop %s: %s", backups.Printable(name), whyRefused)
 	}
 
 	const hint = "if it is in use, close its sessions, or wait for the end of its encryption scan; " +
 		"then run the command again"
 
 	return exit.With(exit.Of(err), hint, fmt.Errorf("cannot drop %s on %s: %w", backups.Printable(name), replica, err))
+}
+
+// manualDropHint says how to drop a database that this command does not drop.
+func (o *dropOptions) manualDropHint(replica, name string) string {
+	args := []string{o.Name, "-Q", tsql.DropManually(name)}
+	if o.Group != nil {
+		args = append(args, "--replica", replica)
+	}
+
+	return "if you need nothing in it: " + o.Command("sql", args...)
 }
