@@ -278,6 +278,12 @@ func (a *assessment) chooseSteps(ctx context.Context, source backup.Source) {
 			a.usePlanWithNewBackup(start, at)
 			return
 		}
+
+		// A scheduled log backup can have reached the store between the two plans.
+		if ok && !start.Until.Before(at) {
+			plan, err = a.backups.Plan(ctx, at, nil)
+			failure, noPlan = errors.AsType[*archive.PlanError](err)
+		}
 	}
 
 	switch namedErr, isNamedErr := errors.AsType[*archive.NamedError](err); {
