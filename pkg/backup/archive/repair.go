@@ -153,10 +153,11 @@ func (r *repairer) repair(key string, check, write func() error) error {
 	return err
 }
 
-// isRefusedForGood reports whether the store would refuse the same write or delete again.
+// isRefusedForGood reports whether the store would refuse the same write or delete again. Azure does not overwrite
+// a blob in the archive tier.
 func isRefusedForGood(err error) bool {
 	reason := store.ReasonOf(err)
-	return reason == store.ReasonLocked || reason == store.ReasonDenied
+	return reason == store.ReasonLocked || reason == store.ReasonDenied || reason == store.ReasonArchived
 }
 
 // repairNameIndex writes a new index of the named backups if the newest one cannot be read, or lacks a name.

@@ -208,8 +208,9 @@ func TestRepair_LeavesWhatOthersHaveWritten(t *testing.T) {
 
 func TestRepair_TriesOnceWhereAWriteDoesNotHelp(t *testing.T) {
 	for name, faults := range map[string]storetest.Faults{
-		"a lock":      {RefuseOverwrites: true},
-		"always cold": {Cold: func(key string) bool { return key == infoKey }},
+		"a lock":        {RefuseOverwrites: true},
+		"always cold":   {Cold: func(key string) bool { return key == infoKey }},
+		"cold in Azure": {Cold: func(key string) bool { return key == infoKey }, KeepCold: true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			inWorld(t, setup{}, func(w *world) {

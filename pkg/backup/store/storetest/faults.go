@@ -40,6 +40,8 @@ type Faults struct {
 	// Unlisted says which objects a listing skips, and Cold which are in an archive tier. Both are called
 	// without a lock.
 	Unlisted, Cold func(key string) bool
+	// KeepCold refuses a write over an object in an archive tier, as Azure does.
+	KeepCold bool
 	// Latency delays every request.
 	Latency time.Duration
 	// BytesPerSecond delays a request by its size. Zero is no delay.
@@ -196,7 +198,7 @@ func (f Faults) errorFor(op Op, key string, exists bool) error {
 		}
 	case f.RefuseOverwrites && exists && writes:
 		return &store.Error{Reason: store.ReasonLocked, Message: key + " in " + Host + " is protected by a lock"}
-	case reads && exists && f.isCold(key):
+	case exists && f.isCold(key) && (reads || (writes && f.KeepCold)):
 		return store.Archived(Host, key)
 	case f.Before != nil:
 		return f.Before(op, key)
