@@ -60,6 +60,16 @@ func NewHeadline(databases []Restorable, now time.Time) Headline {
 	return headline
 }
 
+// CommonSpan returns From and Until, or zero times if the store is known to lack a database that should have backups.
+func (h Headline) CommonSpan() (from, until time.Time) {
+	// The backups of a database that was never online are not known, and it has its own problem.
+	if slices.ContainsFunc(h.Unsaved, func(r Restorable) bool { return r.State == "" }) {
+		return time.Time{}, time.Time{}
+	}
+
+	return h.From.At, h.Until
+}
+
 // setSpan sets the time that all databases with log backups have in common. There must be one.
 func (h *Headline) setSpan(databases []Restorable, now time.Time) {
 	h.Until = slices.MinFunc(databases, func(a, b Restorable) int { return a.Latest().Compare(b.Latest()) }).Latest()

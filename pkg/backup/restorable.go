@@ -28,7 +28,7 @@ type Restorable struct {
 	SavedUntil time.Time `json:"savedUntil,omitzero"`
 	// LastBackup is the end of the newest backup in the store.
 	LastBackup time.Time `json:"lastBackup,omitzero"`
-	// Created is when the database was created, restored or renamed. It is set only if no gap lies before From.
+	// Created is when the database was created, restored or renamed. It is set only if From is its first backup.
 	Created time.Time `json:"created,omitzero"`
 }
 

@@ -243,6 +243,7 @@ func (m *manager) assembleRestores(deps externalDeps) {
 		BackUpLog:        m.backups.BackUpLog,
 		Others:           m.databases.AskOtherReplicas,
 		HasDamagedLog:    m.backups.HasDamagedLog,
+		Restorable:       m.backups.Restorable,
 		FindDropObstacle: m.databases.FindDropObstacle,
 		Restored:         m.databases.RecordRestored,
 		RemoveFile:       deps.removeFile,

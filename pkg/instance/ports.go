@@ -9,6 +9,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
+
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
@@ -180,6 +182,9 @@ func (l *Loops) FenceLoop(ctx context.Context) { l.m.fenceLoop(ctx) }
 
 // ServeReport answers the plugin's request for a report.
 func (l *Loops) ServeReport(w http.ResponseWriter, r *http.Request) { l.m.monitor.ServeReport(w, r) }
+
+// Restorable returns what the report says about the backups of each database.
+func (l *Loops) Restorable() []backup.Restorable { return l.m.backups.Restorable() }
 
 // StandaloneLoops returns the loops of a server without a group, apart from those that run only in a pod. The caller
 // must not call [Loops.ServerAccepts].

@@ -17,6 +17,7 @@ const (
 	ruleLate         = "told late"
 	ruleOlderArchive = "older archive"
 	ruleOffered      = "offered in vain"
+	ruleNotOffered   = "not offered"
 	ruleRetention    = "deleted by the retention"
 	ruleNotRepaired  = "not repaired"
 	ruleNotShared    = "damage not shared"

@@ -132,8 +132,8 @@ func planName(ctx context.Context, s *storetest.Memory, archiveID, name string) 
 	return err
 }
 
-// list requires that backup list names the object for whose sake it offers less, and offers nothing that the listing of
-// the store disproves. A flipped bit does not show in that listing, so it is left to the plan of a restore.
+// list requires that backup list names the object for whose sake it offers less, offers all that a restore can reach, and
+// offers nothing that the listing of the store disproves. A flipped bit does not show in that listing, so it is left to the plan of a restore.
 func (c sweepCase) list() {
 	id := c.harm.archiveID()
 	intact := listOffer(c.Context(), c.harmed, id)
@@ -143,6 +143,8 @@ func (c sweepCase) list() {
 
 	check := func(what string, isOffered bool, planErr error) bool {
 		switch {
+		case !isOffered && planErr == nil:
+			c.report(ruleNotOffered, "%s", what)
 		case !isOffered && !c.harm.isNamedIn(offer.shown):
 			c.report(ruleUnnamed, "%s is not offered\nshown: %s", what, offer.shown)
 		case isOffered && planErr != nil && c.harm.how != harmFlipped:
@@ -153,9 +155,23 @@ func (c sweepCase) list() {
 	}
 
 	for _, row := range c.ledger.rowsBetween(c.spanOf(id)) {
-		_, err := planRow(c.Context(), c.harmed, id, row)
+		plan, err := planRow(c.Context(), c.harmed, id, row)
+		if err == nil && !plan.Until.Equal(row.at) {
+			err = fmt.Errorf("the plan ends at %s", plan.Until)
+		}
+
 		if !check(fmt.Sprint(row.database, " at ", row.at), offer.hasMoment(row), err) {
 			return
+		}
+	}
+
+	isSystem := func(d backup.DatabaseTimeline) bool { return archive.Database{Name: d.Name}.IsSystem() }
+	for _, database := range slices.DeleteFunc(slices.Clone(offer.Databases), isSystem) {
+		for _, window := range database.WindowsOfName() {
+			for _, at := range []time.Time{window.From, window.Until} {
+				_, err := planRow(c.Context(), c.harmed, id, ledgerEntry{database: database.Name, at: at})
+				check(fmt.Sprint(database.Name, " at the end ", at), true, err)
+			}
 		}
 	}
 

@@ -5,6 +5,7 @@ package instance
 import (
 	"bytes"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"testing"
@@ -70,6 +71,10 @@ func sweepRunningServer(t *testing.T, title string) {
 	// A new process must get past the damage that it meets at its start.
 	if c.harm.backupID() == "" && c.harm.how == harmFlipped {
 		g.restartManagers()
+	}
+
+	if c.harm.how != harmFlipped || isFound {
+		c.checkStatus()
 	}
 
 	c.checkRepair()
@@ -138,6 +143,36 @@ func (c runningCase) checkDamageIsShared(when string) {
 		c.report(ruleNotShared, "%s, %s offers %s at %s", when, reader, row.database, row.at)
 
 		return
+	}
+}
+
+// checkStatus requires that, after the periodic check of an idle server, a restore to both ends of each time in the
+// status has exactly the rows of that time, and that the store has all that the status calls saved.
+func (c runningCase) checkStatus() {
+	const periodicCheck = 15 * time.Minute
+
+	time.Sleep(periodicCheck - time.Since(c.harmedAt))
+
+	server := sweepServer{databaseGroup: c.group.databaseGroup, replica: c.group.primary}
+
+	for _, claim := range c.group.manager().backups.Restorable() {
+		if claim.SavedUntil.IsZero() {
+			continue
+		}
+
+		// The store alone must have the rows until SavedUntil. With the live log, the end is now.
+		wantedAt := map[time.Time]time.Time{claim.From: claim.From, claim.Until: claim.Latest()}
+		if claim.LiveLog {
+			wantedAt[time.Now().Truncate(time.Millisecond)] = time.Now()
+		}
+
+		for _, at := range slices.SortedFunc(maps.Keys(wantedAt), time.Time.Compare) {
+			outcome := server.restoreBeside(newerArchive, backup.Source{Database: claim.Database, At: at}, wantedAt[at])
+			if rule, how := outcome.judge(c.ledger, storeHarm{}); rule != "" || outcome.hasFailed {
+				c.report(ruleOffered, "the status offers %+v, and at %s: %s %s\n%s%s",
+					claim, at, rule, how, outcome.shownBefore, outcome.shownAfter)
+			}
+		}
 	}
 }
 

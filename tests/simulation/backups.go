@@ -41,8 +41,8 @@ type backups struct {
 	// deletedSet is the set whose file a fault has taken from the store, at deletedAt.
 	deletedSet chain.Set
 	deletedAt  time.Time
-	// lastClaim is the last window that a primary has called restorable.
-	lastClaim backup.Window
+	// checkedClaims has, by database, the last claim that was checked.
+	checkedClaims map[string]backup.Restorable
 	// claimsFrom leaves the claims that end until then unchecked.
 	claimsFrom time.Time
 	// changedFiles has the hashes of the files that were changed. See backups_forgery.go.

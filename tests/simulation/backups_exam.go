@@ -296,11 +296,11 @@ func (e *archiveExam) restoreAtEdges() error {
 	return e.checkRestore(name, time.Time{})
 }
 
-// restoreClaimed restores to the first moment that the status has last called restorable.
+// restoreClaimed restores to both ends of the time that the status has last called restorable.
 func (e *archiveExam) restoreClaimed() (err error) {
 	for _, name := range e.cluster.topology.databaseNames() {
-		if e.lastClaim.From.Before(e.lastClaim.Until) {
-			err = errors.Join(err, e.checkRestore(name, e.lastClaim.From))
+		if claim := e.checkedClaims[name]; !claim.From.IsZero() {
+			err = errors.Join(err, e.checkRestore(name, claim.From), e.checkRestore(name, claim.Until))
 		}
 	}
 

@@ -22,6 +22,7 @@ const (
 	switchToSimpleAndBack databaseChange = iota
 	renameDatabase
 	takeForeignLogBackup
+	takeOfflineAndBack
 	kindsOfChange
 )
 
@@ -29,6 +30,8 @@ const (
 	instanceArchive = "spare-exam01"
 	// firstName is that of the instance's database, and stays its name in the ledger.
 	firstName = "solo"
+	// surveyedWithin is how long the instance manager may need to see a change of the live database.
+	surveyedWithin = 35 * time.Second
 )
 
 // instanceExam does nothing more after its first error.
@@ -38,7 +41,9 @@ type instanceExam struct {
 	ledger ledger
 	// names are those that the database has had, the newest first.
 	names []string
-	err   error
+	// changedAt is when the person last changed the database.
+	changedAt time.Time
+	err       error
 }
 
 // examineInstance backs up a standalone instance while a person changes its database. After each change, it compares
@@ -61,6 +66,7 @@ func (b *backups) examineInstance() error {
 
 	for _, c := range b.plan.changes {
 		e.applyChange(c)
+		e.changedAt = time.Now()
 		e.writeForAWhile(time.Second, 4*time.Minute)
 		e.checkClaim()
 		e.checkRestore(time.Time{})
@@ -126,41 +132,71 @@ func (e *instanceExam) applyChange(c databaseChange) {
 
 		e.execAsPerson(alter + " MODIFY NAME = " + name)
 		e.names = slices.Insert(e.names, 0, name)
+	case takeOfflineAndBack:
+		e.execAsPerson(alter + " SET OFFLINE WITH ROLLBACK IMMEDIATE")
+		e.changedAt = time.Now()
+		e.sleep(drawDuration(e.dice.Rand, surveyedWithin, 3*time.Minute))
+		e.checkClaim()
+		e.execAsPerson(alter + " SET ONLINE")
 	default: // the server refuses it while the database has no log chain
 		e.execAsPerson("BEGIN TRY " + foreignLogBackup(e.names[0]) + " END TRY BEGIN CATCH END CATCH")
 	}
 }
 
-// checkClaim restores to both ends of the time that the status calls restorable, and to a moment in between. Idle time
-// at its end needs no backup.
+// checkClaim restores to both ends of the time that the status calls restorable from the store, and to a moment in
+// between. It also checks the stated loss, and what the status says of the live log.
 func (e *instanceExam) checkClaim() {
 	summary := e.handler.Status(e.ctx).Archive
-	claimsAnyTime := summary != nil && summary.Known && !summary.Until.IsZero()
+	claims := e.loops.Restorable()
 
-	if e.err != nil || !claimsAnyTime {
+	if e.err != nil || summary == nil || !summary.Known || len(claims) != 1 || claims[0].SavedUntil.IsZero() {
 		return
+	}
+
+	claim := claims[0]
+	fail := func(format string, args ...any) {
+		e.err = cmp.Or(e.err, fmt.Errorf("claim: the instance calls %s, but %s",
+			describeClaim(claim), fmt.Sprintf(format, args...)))
 	}
 
 	e.backups.results.claims++
 
-	if summary.From.After(summary.Until) {
-		e.err = fmt.Errorf("claim: the instance's time begins at %s, after its end at %s",
-			timeOfDay(summary.From), timeOfDay(summary.Until))
-
-		return
+	// A backup on its way can close a hole at any moment.
+	isSettled := time.Since(e.changedAt) >= surveyedWithin && summary.Running == nil && summary.SpoolFiles == 0
+	if now := time.Now().Truncate(time.Millisecond); isSettled && claim.Limit == "" {
+		if refusal := e.restoreWithLiveLog(now); (refusal == nil) != claim.LiveLog {
+			fail("the error of a restore to %s is: %v", timeOfDay(now), refusal)
+		}
 	}
 
-	between := summary.From.Add(drawDuration(e.dice.Rand, 0, summary.Until.Sub(summary.From)+1))
-	for _, at := range []time.Time{summary.From, between, summary.Until} {
-		at = at.Truncate(time.Millisecond)
-		if until := e.checkRestore(at); !until.Equal(at) {
-			until = e.checkRestore(time.Time{})
-			if until.After(at) || e.ledger.findAcknowledgedBetween(firstName, until, at) != 0 {
-				e.err = cmp.Or(e.err, fmt.Errorf("claim: the instance calls %s to %s restorable, but %s is not",
-					timeOfDay(summary.From), timeOfDay(summary.Until), timeOfDay(at)))
+	if from := cmp.Or(claim.From, claim.Until); claim.Limit == "" {
+		for _, at := range []time.Time{from, from.Add(drawDuration(e.dice.Rand, 0, claim.Until.Sub(from)+1)), claim.Until} {
+			if at = at.Truncate(time.Millisecond); !e.checkRestore(at).Equal(at) {
+				fail("%s is not restorable", timeOfDay(at))
 			}
 		}
 	}
+
+	if until := e.checkRestore(time.Time{}); e.ledger.findAcknowledgedBetween(firstName, until, claim.SavedUntil) != 0 {
+		fail("the store has it until %s", timeOfDay(until))
+	}
+}
+
+// restoreWithLiveLog has the running server restore its database, and checks the rows. It returns why that does not
+// reach exactly the moment.
+func (e *instanceExam) restoreWithLiveLog(at time.Time) error {
+	rows, report, err := e.restoreFrom(backup.Source{Database: e.names[0], At: at}, ag.RestoreBeside)
+	if err != nil || !report.Until.Equal(at) {
+		return cmp.Or(err, fmt.Errorf("it ends at %s", timeOfDay(report.Until)))
+	}
+
+	if wrong := e.ledger.checkRows(firstName, at, rows, namedLoss{}); wrong != "" {
+		e.err = fmt.Errorf("restore: %s to %s with its live log: %s", e.names[0], timeOfDay(at), wrong)
+	}
+
+	e.backups.results.present++
+
+	return nil
 }
 
 // checkRestore restores from the store alone, under each name, and compares the rows with the moment that

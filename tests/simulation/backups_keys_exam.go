@@ -3,6 +3,7 @@
 package simulation
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -63,6 +64,8 @@ func (k *backupKeys) watchClaims() {
 	primary := c.currentPrimary()
 
 	summary := primary.backupSummary()
+	summary.From = cmp.Or(summary.From, summary.Until) // The start is unknown while the backups are being listed.
+
 	claimsAnyTime := summary.Known && !summary.Until.IsZero() && !summary.From.After(summary.Until)
 	if !claimsAnyTime || summary.Databases < len(c.topology.databaseNames()) {
 		return

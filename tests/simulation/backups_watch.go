@@ -3,6 +3,7 @@
 package simulation
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -30,6 +31,10 @@ func (b *backups) watchClaims() {
 		return
 	}
 
+	if b.checkedClaims == nil {
+		b.checkedClaims = map[string]backup.Restorable{}
+	}
+
 	b.cluster.world.runAfter(5*time.Second, b.watchClaims)
 	primary := b.cluster.currentPrimary()
 
@@ -39,82 +44,122 @@ func (b *backups) watchClaims() {
 	}
 
 	summary := primary.backupSummary()
-
-	claim := backup.Window{From: summary.From, Until: summary.Until}
-	isNewClaim := summary.Known && summary.Until.After(b.claimsFrom) && claim != b.lastClaim
-	if !isNewClaim || summary.Databases < len(b.cluster.topology.databaseNames()) {
+	if !summary.Known || summary.Databases < len(b.cluster.topology.databaseNames()) {
 		return
 	}
 
-	b.lastClaim = claim
-
-	b.results.claims++
-	for _, name := range b.cluster.topology.databaseNames() {
-		if name == b.deletedSet.Database && b.mayMissDeletion() {
+	for _, claim := range b.claimsOf(primary) {
+		if !claim.SavedUntil.After(b.claimsFrom) || claim == b.checkedClaims[claim.Database] {
 			continue
 		}
 
-		if err := b.checkClaim(summary.Archive, name, claim); err != nil {
-			b.cluster.reportViolation("claim: the primary calls %s to %s restorable, but %s: %v",
-				timeOfDay(summary.From), timeOfDay(summary.Until), name, err)
+		b.checkedClaims[claim.Database] = claim
+		b.results.claims++
+
+		// A log backup counts only once the backups before it were found.
+		isRenewed := claim.Until.After(b.deletedAt) &&
+			claim.Until.Equal(b.newestLogEnd(summary.Archive, claim.Database))
+		if claim.Database == b.deletedSet.Database && b.mayMissDeletion() && !isRenewed {
+			continue
+		}
+
+		if err := b.checkClaim(summary.Archive, claim); err != nil {
+			b.cluster.reportViolation("claim: the primary calls %s, but %v", describeClaim(claim), err)
 		}
 	}
 }
 
-// checkClaim returns an error if the store cannot restore a database to each moment of the claimed window.
-func (b *backups) checkClaim(id, name string, claim backup.Window) error {
-	// A backup that ended just before a promotion counts as a deposed primary's until the new one has
-	// backed up its log. If the databases have no moment in common, From is the newest backup of one of them too.
-	if b.isJustBeforePromotion(claim.Until) || (claim.From.After(claim.Until) && b.isJustBeforePromotion(claim.From)) {
-		return nil
-	}
+// claimsOf returns what a replica says about the backups of the group's databases.
+func (b *backups) claimsOf(n *node) []backup.Restorable {
+	return slices.DeleteFunc(slices.Clone(n.manager.loops.Restorable()), func(claim backup.Restorable) bool {
+		return !slices.Contains(b.cluster.topology.databaseNames(), claim.Database)
+	})
+}
 
-	// Until is that of the database that lags most, and it advances without a backup while nothing is committed.
-	latest, err := b.planRestore(id, name, time.Time{})
-	if err != nil {
-		return err
-	}
+func describeClaim(claim backup.Restorable) string {
+	return fmt.Sprintf("%s restorable from %s to %s (live log %t), and saved until %s",
+		claim.Database, timeOfDay(claim.From), timeOfDay(claim.Until), claim.LiveLog, timeOfDay(claim.SavedUntil))
+}
 
-	if b.ledger.findAcknowledgedBetween(name, latest.Until, claim.Until) != 0 {
-		return fmt.Errorf("the store has it until %s", timeOfDay(latest.Until))
-	}
-
-	// a restore to the latest moment needs no STOPAT, so it also works where the clock went back
-	if claim.From.Equal(latest.Until) {
-		return nil
-	}
-
-	a, err := archive.Open(context.Background(), b.store, id)
-	if err != nil {
-		return err
-	}
-
-	timeline, _, err := a.TimelineOf(context.Background(), name)
-	if err != nil {
-		return err
-	}
-
-	// A database that was backed up before it joined the group has two histories. The claim is about the latest.
-	isLatest := func(d backup.DatabaseTimeline) bool { return d.Replica == latest.Steps[0].Set.Server }
-
-	at := claim.From
-	for _, w := range timeline.Databases[slices.IndexFunc(timeline.Databases, isLatest)].Windows {
-		if windowsCover([]backup.Window{w}, at) {
-			at = w.Until.Add(time.Millisecond)
+// newestLogEnd returns the end of the newest log backup of a database in the store, or zero.
+func (b *backups) newestLogEnd(id, database string) (end time.Time) {
+	for _, set := range b.listSets(id, database) {
+		if set.Kind == chain.Log {
+			end = set.End
 		}
 	}
 
-	// at is now the first moment of the claim that no window covers.
-	if at.After(claim.Until) {
+	return end
+}
+
+// checkClaim returns an error if the store lacks a commit that the claim calls saved, or a moment that it calls
+// restorable.
+func (b *backups) checkClaim(id string, claim backup.Restorable) error {
+	// A backup that ended just before a promotion counts as a deposed primary's until the new one has backed up its log.
+	if b.isJustBeforePromotion(claim.Until) {
 		return nil
 	}
 
-	beginsInHole := at.Equal(claim.From) && !at.After(latest.Until)
-	if beginsInHole || b.ledger.findAcknowledgedBetween(name, at, claim.Until) != 0 {
-		return fmt.Errorf("%s is in a hole", timeOfDay(at))
+	latest, err := b.planRestore(id, claim.Database, time.Time{})
+	if err != nil {
+		return err
+	}
+
+	// SavedUntil advances without a backup while nothing is committed.
+	complete := cmp.Or(latest.UnprovenAfter, latest.Until)
+	if plan, err := b.planRestore(id, claim.Database, claim.SavedUntil); err == nil && plan.UnprovenAfter.IsZero() {
+		complete = plan.Until // A log backup has ended while the newest data backup ran.
+	}
+
+	if b.ledger.findAcknowledgedBetween(claim.Database, complete, claim.SavedUntil) != 0 {
+		return fmt.Errorf("the store has it until %s", timeOfDay(complete))
+	}
+
+	// A restore to the latest moment needs no STOPAT, so it also works where the clock went back.
+	if claim.From.IsZero() || claim.From.Equal(latest.Until) {
+		return nil
+	}
+
+	windows, err := b.windowsOf(id, claim)
+	if err != nil {
+		return err
+	}
+
+	if hole, found := backup.FindUncovered(windows, backup.Window{From: claim.From, Until: claim.Until}); found {
+		return fmt.Errorf("%s is in a hole", timeOfDay(hole.From))
 	}
 
 	return nil
+}
+
+// windowsOf returns the times to which the store alone restores the database of a claim.
+func (b *backups) windowsOf(id string, claim backup.Restorable) ([]backup.Window, error) {
+	a, err := archive.Open(context.Background(), b.store, id)
+	if err != nil {
+		return nil, err
+	}
+
+	timeline, _, err := a.TimelineOf(context.Background(), claim.Database)
+	if i := slices.IndexFunc(timeline.Databases, claim.Is); i >= 0 {
+		return timeline.Databases[i].Windows, err
+	}
+
+	return nil, err
+}
+
+// whyOffersLess returns how the primary offers less than a restore can reach, or "". A missing certificate limits a
+// restore too, which the store does not show.
+func (b *backups) whyOffersLess() string {
+	for _, claim := range b.claimsOf(b.cluster.currentPrimary()) {
+		windows, err := b.windowsOf(b.policy.Load().Archive, claim)
+		beginsEarlier := windowsCover(windows, claim.From.Add(-time.Millisecond)) && b.keys == nil
+
+		if err != nil || !claim.LiveLog || claim.From.IsZero() || beginsEarlier {
+			return fmt.Sprintf("the primary calls only %s: %v", describeClaim(claim), err)
+		}
+	}
+
+	return ""
 }
 
 // isJustBeforePromotion reports whether a later term can say that it had already begun at that moment.
@@ -207,7 +252,7 @@ func (b *backups) whyNotCaughtUp(present time.Time) string {
 		}
 	}
 
-	return ""
+	return b.whyOffersLess()
 }
 
 // waitsForNextHour reports whether the primary reports a hole after it has closed an earlier one. It closes at most one

@@ -31,6 +31,15 @@ type Census struct {
 	// base is the full backup on which differentials are based, and baseManifest is its manifest or nil.
 	base         listedSet
 	baseManifest *chain.Set
+	// olderFiles must be in the store too.
+	olderFiles []chain.File
+}
+
+// WithStartOf returns a census that also covers the backups with which a span begins. A rule of the bucket deletes
+// those first.
+func (c Census) WithStartOf(span Span) Census {
+	c.olderFiles = span.firstFiles
+	return c
 }
 
 // WithoutManifest returns the census without the manifest that it remembers. A comparison then reads that manifest,
@@ -167,6 +176,11 @@ func (t *CheckedTail) lastDataBackupEnd() (end time.Time) {
 // Add records a set that was just written to the archive. It also updates the census, which is the number of sets that
 // the store is expected to have in the newest chain.
 func (t *CheckedTail) Add(set chain.Set) {
+	isSame := func(known *chain.Set) bool { return known != nil && known.ID == set.ID }
+	if isSame(t.Full) || isSame(t.Differential) {
+		return // The reading has seen it.
+	}
+
 	t.Tail.Add(set)
 
 	if set.Kind != chain.Log {
@@ -184,16 +198,23 @@ func (t *CheckedTail) IsBehind(earlierReading *CheckedTail) bool {
 }
 
 // MatchesCensus reports whether the store still has as many sets in a database's newest chain as were counted before.
-// It is a cheap check for deleted backups: four or five requests, and two more for each 1,000 log backups. After an
+// It is a cheap check for deleted backups: four to six requests, and two more for each 1,000 log backups. After an
 // error, or without an earlier count, it returns false.
 func (a *Archive) MatchesCensus(ctx context.Context, census Census) bool {
 	if census.since.IsZero() {
 		return false
 	}
 
-	sets, err := a.withNotes(census.notes).newReader().countCompleteSets(ctx, &census)
+	r := a.withNotes(census.notes).newReader()
 
-	return err == nil && sets == census.setCount
+	if sets, err := r.countCompleteSets(ctx, &census); err != nil || sets != census.setCount {
+		return false
+	}
+
+	return !slices.ContainsFunc(census.olderFiles, func(file chain.File) bool {
+		wasCounted := census.baseManifest != nil && slices.Contains(census.baseManifest.Files, file)
+		return !wasCounted && r.verifyFile(ctx, file) != nil
+	})
 }
 
 // countCompleteSets returns a count that changes when an object of a database's newest chain disappears from the store.

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/chain"
 )
 
@@ -12,6 +13,10 @@ import (
 // there is none.
 type Span struct {
 	From, Until time.Time
+	// Windows has all times that could be restored when the span was read, also those before it.
+	Windows []backup.Window
+	// firstFiles are the files of the data backups with which a restore to From begins.
+	firstFiles []chain.File
 	// lastLog is the log that ends it, if one does.
 	lastLog listedSet
 }
@@ -26,13 +31,15 @@ func (a *Archive) Span(ctx context.Context, database Database) (Span, error) {
 
 	family := foldersOfFamily(folders, database.Folder())
 
-	history, err := a.newReader().readWholeOutline(ctx, family)
+	r := a.newReader()
+
+	history, err := r.readWholeOutline(ctx, family)
 	if err != nil {
 		return Span{}, err
 	}
 
-	var span Span
-	for _, window := range chain.Windows(history.chainArchive(), database.Name) {
+	span := Span{Windows: history.windowsFrom(database.Name, time.Time{})}
+	for _, window := range span.Windows {
 		switch {
 		case window.From.Sub(span.Until) <= time.Millisecond: // The window adjoins the span.
 			span.Until = window.Until
@@ -53,8 +60,35 @@ func (a *Archive) Span(ctx context.Context, database Database) (Span, error) {
 		}
 	}
 
-	return span, nil
+	if !span.From.IsZero() {
+		span.firstFiles, err = r.readDataFilesFor(ctx, history, database.Name, span.From)
+	}
+
+	return span, err
 }
+
+// readDataFilesFor returns the files of the full and differential backup that a restore to a moment uses.
+func (r *reader) readDataFilesFor(
+	ctx context.Context, history *outline, database string, at time.Time,
+) (files []chain.File, err error) {
+	restore, err := chain.Plan(history.chainArchive(), database, at, nil)
+	pieces := history.piecesByID()
+
+	for i := 0; err == nil && i < len(restore.Steps) && restore.Steps[i].Set.Kind != chain.Log; i++ {
+		var manifest *chain.Set
+		if manifest, err = r.readManifest(ctx, &pieces[restore.Steps[i].Set.ID].first); manifest != nil {
+			files = append(files, manifest.Files...)
+		}
+	}
+
+	return files, err
+}
+
+// LastLSN returns the end of the log backup that ends the span, or zero.
+func (s *Span) LastLSN() chain.LSN { return s.lastLog.lastLSN }
+
+// FollowsGap reports whether moments before the span can be restored too.
+func (s *Span) FollowsGap() bool { return len(s.Windows) > 0 && s.Windows[0].From.Before(s.From) }
 
 // withoutUnprovenEnd returns the end of a span. If the span ends inside a backup across an unproven failover, it
 // returns the end of the last backup before that one.

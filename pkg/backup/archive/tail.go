@@ -25,7 +25,7 @@ type Tail struct {
 	terms       []chain.Term
 	// restorable has the newest sets that can be restored, and unconnectedLogs the newest log backups that cannot.
 	restorable, unconnectedLogs []chain.Set
-	restorableUntil             time.Time
+	restorableUntil, savedUntil time.Time
 }
 
 // maxTailSets is how many restorable sets, and how many unconnected log backups, a Tail remembers.
@@ -135,6 +135,10 @@ func (t *Tail) HasBase(guid string) bool { return t.usableBases[hashTagOf(guid)]
 // Until is the latest moment that can be restored, or zero.
 func (t *Tail) Until() time.Time { return t.restorableUntil }
 
+// SavedUntil is the latest moment of which no commit is missing, or zero. A backup that is restored whole can lack the
+// commits that were made while it ran, so this can be before [Tail.Until].
+func (t *Tail) SavedUntil() time.Time { return t.savedUntil }
+
 // Add updates the tail with a set that was written to the archive, so that it need not be read again. Sets can come in
 // any order.
 func (t *Tail) Add(set chain.Set) {
@@ -225,6 +229,7 @@ func (t *Tail) markRestorable(set chain.Set) {
 	}
 
 	t.restorableUntil = laterOf(t.restorableUntil, until)
+	t.savedUntil = laterOf(t.savedUntil, slices.MinFunc([]time.Time{until, set.End}, time.Time.Compare))
 }
 
 // crossesUnprovenFailover reports whether a set reaches into a later term that does not name the set's term as its

@@ -11,6 +11,8 @@ type Certificates struct {
 	UsableFrom time.Time
 	// NewestUnusable is true if there is no such moment, because the newest backups may need another certificate.
 	NewestUnusable bool
+	// AreUnread is true if that is so because it is not known yet which certificates the backups need.
+	AreUnread bool
 	// NeedsFullBackup is true if a full backup would end the need for a certificate that was replaced or dropped.
 	NeedsFullBackup bool
 	// BaseIsOutdated is true if the base of the next differential needs a certificate that was replaced or dropped. The
@@ -30,22 +32,4 @@ func (p Protection) Replaces(older Protection) bool {
 	replaced := func(before, now string) bool { return before != "" && now != "" && !slices.Contains(inUse, before) }
 
 	return replaced(older.Encryptor, p.Encryptor) || replaced(older.TDE, p.TDE)
-}
-
-// restorableSpan returns a span of time in which every moment can be restored with the certificates that are available.
-// If there is no such span, from is after until.
-func (d *Database) restorableSpan(tolerance time.Duration) (from, until time.Time) {
-	from, until = d.History.restorableSpan(tolerance)
-	usableFrom := d.Certificates.UsableFrom
-
-	switch {
-	// Even the newest backups need a certificate that is missing, so the span is empty.
-	case d.Certificates.NewestUnusable, usableFrom.After(d.History.Until):
-		return until.Add(time.Second), until
-	case usableFrom.After(until):
-		// The full backup has no log backup after it yet.
-		return d.History.Until, d.History.Until
-	}
-
-	return laterOf(from, usableFrom), until
 }

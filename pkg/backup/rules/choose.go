@@ -16,6 +16,8 @@ type Situation struct {
 	Mode backup.Mode
 	// Replica is the name of this server's pod.
 	Replica string
+	// RunsRestores is true on a running instance or primary. A restore can back up the log only of its databases.
+	RunsRestores bool
 	// Commands builds the commands in remedies.
 	Commands advice.Server
 	Slots    Slots

@@ -20,6 +20,8 @@ type Facts struct {
 	NextLogBackupLSN chain.LSN
 	// DifferentialBase is the SetGUID of the full backup that is the base of the next differential.
 	DifferentialBase string
+	// Created is when the database was created, restored or renamed on this server.
+	Created time.Time
 	// DataBytes is the size of the data files.
 	DataBytes int64
 	Log       Log
@@ -147,9 +149,9 @@ func (d *Database) Observe(facts Facts, at time.Time) {
 		return
 	}
 
-	// While the log does not change, nothing is missing in the store, so the restorable time advances without a backup.
+	// While the log does not change, nothing is missing in the store, so SavedUntil advances without a backup.
 	if d.isLogUnchanged() && history.isRestorableTo(facts.NextLogBackupLSN) {
-		history.Until = laterOf(history.Until, at)
+		history.SavedUntil = laterOf(history.SavedUntil, at)
 		d.lastIdleState = chain.Quiet{LSN: facts.NextLogBackupLSN, Fork: history.Log.Fork, Until: at}
 
 		return

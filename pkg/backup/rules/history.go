@@ -8,9 +8,12 @@ import (
 
 // History is the end of a database's history in the store.
 type History struct {
-	// From is the finish of the oldest full backup. Until is the last moment of which nothing is missing.
+	// From is the finish of the oldest full backup, and Until is the latest moment that the store alone can restore.
 	From, Until time.Time
-	Span        Span
+	// SavedUntil is the last moment of which no commit is missing. It is before Until if the newest backup is a data
+	// backup, which can lack the commits that were made while it ran. It is later while the database is idle.
+	SavedUntil time.Time
+	Span       Span
 	// Full, Differential and Log describe the newest set of each kind.
 	Full, Differential, Log SetSummary
 	// HasBase reports whether the archive has the full backup with a GUID.
@@ -19,36 +22,26 @@ type History struct {
 	Hole *chain.Hole
 }
 
-// Span is the newest time without a hole. It is zero while it is unknown.
+// Span is the newest time without a hole. Its times are zero if there is none, or if it is unknown.
 type Span struct {
 	From, Until time.Time
-	// Current is true if it includes the newest restorable backup, and so the idle time since.
-	Current bool
+	// Last is the last LSN of the log backup that ends it.
+	Last chain.LSN
+	// FollowsGap is true if earlier moments can be restored too.
+	FollowsGap bool
+	// IsOutdated is true while it is unknown, or has to be read again.
+	IsOutdated bool
 }
 
-// restorableSpan returns the newest span of time in which every moment can be restored. If a data backup is more than
-// tolerance newer than that span, it returns only the moment of that backup.
-func (h *History) restorableSpan(tolerance time.Duration) (from, until time.Time) {
-	if h.Span.Current {
-		// The span can end later than Until, because it also counts on backups under another name.
-		return h.Span.From, laterOf(h.Span.Until, h.Until)
-	}
-
-	// A data backup is newer than the span. The moments between the two need the next log backup.
-	if h.Until.Sub(h.Span.Until) <= tolerance {
-		return h.Span.From, h.Span.Until
-	}
-
-	// That log backup has not come in time, so the moment of the data backup alone is the more useful result.
-	return h.Until, h.Until
-}
+// latest returns the later of the last moment that can be restored, and the last one of which no commit is missing.
+func (h *History) latest() time.Time { return laterOf(h.Until, h.SavedUntil) }
 
 // SetSummary is what the rules need of a set.
 type SetSummary struct {
-	Start, Finish time.Time
-	Last          chain.LSN
-	Bytes, Epoch  int64
-	Fork          string
+	Start, End, Finish time.Time
+	Last               chain.LSN
+	Bytes, Epoch       int64
+	Fork               string
 	// Raw is the size without compression.
 	Raw int64
 	// Damaged is true for a backup that no restore uses.
@@ -66,6 +59,7 @@ func SummaryOfSet(set *chain.Set) SetSummary {
 
 	return SetSummary{
 		Start:     set.Start,
+		End:       set.End,
 		Finish:    set.Finish,
 		Last:      set.LastLSN,
 		Bytes:     set.Bytes(),
@@ -101,12 +95,12 @@ func (d *Database) SetHistory(history History, now time.Time) {
 		history.Hole = nil // Log backups that wait for the first full backup are no hole.
 	}
 
-	// If the log still ends at the same LSN, keep the later restorable time. While a database is idle, that
+	// If the log still ends at the same LSN, keep the later SavedUntil. While a database is idle, that
 	// time advances without new backups, so the store does not show it.
 	if previous := d.History; previous != nil &&
 		previous.isRestorableTo(previous.Log.Last) &&
 		history.isRestorableTo(previous.Log.Last) {
-		history.Until = laterOf(history.Until, previous.Until)
+		history.SavedUntil = laterOf(history.SavedUntil, previous.SavedUntil)
 	}
 
 	d.History = &history

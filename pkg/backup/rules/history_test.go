@@ -15,15 +15,15 @@ func TestObserve_AnIdleLogIsRestorableOnlyAfterASoundBackup(t *testing.T) {
 		var d Database
 		d.LastLog.Last = next
 		d.SetHistory(History{
-			Until: then,
-			Full:  SetSummary{Start: then},
-			Log:   SummaryOfSet(&chain.Set{LastLSN: next, Damaged: damaged}),
+			SavedUntil: then,
+			Full:       SetSummary{Start: then},
+			Log:        SummaryOfSet(&chain.Set{LastLSN: next, Damaged: damaged}),
 		}, then)
 
 		facts := Facts{NextLogBackupLSN: next}
 		facts.Log.End = chain.NewLSN(35, 8, 1)
-		if d.Observe(facts, then.Add(time.Hour)); !d.History.Until.Equal(want) {
-			t.Errorf("damaged %v: restorable until %s, want %s", damaged, d.History.Until, want)
+		if d.Observe(facts, then.Add(time.Hour)); !d.History.SavedUntil.Equal(want) {
+			t.Errorf("damaged %v: restorable until %s, want %s", damaged, d.History.SavedUntil, want)
 		}
 	}
 }

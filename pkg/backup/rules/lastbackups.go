@@ -2,6 +2,7 @@ package rules
 
 import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/chain"
 )
 
 // These values of [Facts.State] end when the recovery of the database does.
@@ -82,8 +83,13 @@ func (d *Database) nextLogContinuesStore() bool {
 		continuesStore = begin == storeEnd
 	}
 
-	// The facts can be from before this instance manager's newest log backup, or from after it.
-	continuesOwnLogs := begin == d.LastLog.First || begin == d.LastLog.Last
+	return continuesStore || d.continuesOwnLogsFrom(storeEnd)
+}
 
-	return continuesStore || (continuesOwnLogs && !storeEnd.Less(d.LastLog.UnbrokenFrom))
+// continuesOwnLogsFrom reports whether this instance manager has taken every log backup from an LSN up to the next one.
+func (d *Database) continuesOwnLogsFrom(lsn chain.LSN) bool {
+	// The facts can be from before its newest log backup, or from after it.
+	continuesOwnLogs := d.NextLogBackupLSN == d.LastLog.First || d.NextLogBackupLSN == d.LastLog.Last
+
+	return continuesOwnLogs && !lsn.Less(d.LastLog.UnbrokenFrom)
 }

@@ -93,9 +93,9 @@ func (d *Database) logProblem(situation Situation) backup.Problem {
 	case d.isLate(situation) && !d.isStartingUp(situation):
 		problem := d.lateLogBackupsCause(situation)
 		problem.Severity = backup.SeverityFailing
-		problem.Since = history.Until
+		problem.Since = history.latest()
 		problem.Message = fmt.Sprintf("%s cannot be restored to any time after %s: %s",
-			d.Name, humanize.RFC3339(history.Until), problem.Message)
+			d.Name, humanize.RFC3339(history.latest()), problem.Message)
 
 		return d.withLogUsage(situation, problem)
 	case history.Hole != nil:
@@ -105,7 +105,7 @@ func (d *Database) logProblem(situation Situation) backup.Problem {
 			Since:    d.HoleSince,
 			Message: fmt.Sprintf(
 				"the backups of %s have a hole after %s: %s; the next full or differential backup closes it",
-				d.Name, humanize.RFC3339(history.Until), history.Hole.Reason.Cause(),
+				d.Name, humanize.RFC3339(history.latest()), history.Hole.Reason.Cause(),
 			),
 		}
 	case d.LogFailure.Failing():

@@ -36,7 +36,7 @@ const ReasonCertificateDropped = "CertificateDropped"
 // one counts as a problem.
 const startupGracePeriod = time.Minute
 
-// Summarize returns the backup status of a server: the time to which all its databases can be restored, and the worst
+// Summarize returns the backup status of a server: the time to which its databases can be restored, and the worst
 // problems. extraProblems are those that the caller has found itself. The caller adds the state of the spool and the
 // store.
 func Summarize(situation Situation, databases []*Database, extraProblems ...backup.Problem) backup.Summary {
@@ -44,18 +44,22 @@ func Summarize(situation Situation, databases []*Database, extraProblems ...back
 
 	anyDataUnderway := slices.ContainsFunc(databases, func(d *Database) bool { return d.DataUnderway })
 	problems := slices.Clone(extraProblems)
+
+	var restorable []backup.Restorable
+
 	for _, database := range databases {
 		problems = append(problems, database.findProblems(situation, anyDataUnderway)...)
 		if situation.Mode == backup.ModeManaged && !database.System {
 			database.addToSummary(situation, &summary)
+			restorable = append(restorable, database.Restorable(situation))
 		}
 	}
 
 	// These times must hold for all databases.
 	if summary.Waiting > 0 || !summary.Known {
-		summary.From = time.Time{}
-		summary.Until = time.Time{}
 		summary.LastFull = time.Time{}
+	} else {
+		summary.From, summary.Until = backup.NewHeadline(restorable, situation.Now).CommonSpan()
 	}
 
 	if situation.Slots.Stretched {
@@ -125,8 +129,7 @@ func (d *Database) findObstacle(situation Situation) (obstacle backup.Problem, f
 	return obstacle, true
 }
 
-// addToSummary counts the database in the server's summary. The summary's restorable time must hold for all databases,
-// so it is narrowed to that of this database.
+// addToSummary counts the database in the server's summary.
 func (d *Database) addToSummary(situation Situation, summary *backup.Summary) {
 	switch {
 	case d.State != "" && d.History == nil: // The database is not online, and nothing is known of its backups.
@@ -138,15 +141,10 @@ func (d *Database) addToSummary(situation Situation, summary *backup.Summary) {
 	default:
 		summary.LastFull = earliestOf(summary.LastFull, d.History.Full.Finish)
 
-		if d.HasLogs() && d.State != StateOffline && !d.BesideGroup {
-			from, until := d.restorableSpan(situation.Slots.Tolerance())
-			summary.From = laterOf(summary.From, from)
-			summary.Until = earliestOf(summary.Until, until)
-
-			// It is too early to tell whether the late backups are a problem.
-			if d.isLate(situation) && d.isStartingUp(situation) {
-				summary.Known = false
-			}
+		// It is too early to tell whether the late backups are a problem.
+		expectsLogBackups := d.HasLogs() && d.State != StateOffline && !d.BesideGroup
+		if expectsLogBackups && d.isLate(situation) && d.isStartingUp(situation) {
+			summary.Known = false
 		}
 	}
 
@@ -166,7 +164,7 @@ func earliestOf(earliestSoFar, other time.Time) time.Time {
 // isLate reports whether the backups are late: the newest moment that can be restored is older than the schedule
 // tolerates.
 func (d *Database) isLate(situation Situation) bool {
-	return situation.Now.Sub(d.History.Until) > situation.Slots.Tolerance()
+	return situation.Now.Sub(d.History.latest()) > situation.Slots.Tolerance()
 }
 
 // isStartingUp reports whether this instance manager has only just become responsible for the database.

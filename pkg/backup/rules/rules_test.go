@@ -402,51 +402,16 @@ func TestProblems(t *testing.T) {
 	}
 }
 
-func TestSummarize_SpansNoHole(t *testing.T) {
-	t.Parallel()
-
-	healed := now.Add(-day)
-	lastLog := now.Add(-time.Minute)
-	for name, c := range map[string]struct {
-		span        Span
-		from, until time.Time
-	}{
-		"idle since the last log": {span: Span{From: healed, Until: lastLog, Current: true}, from: healed, until: now},
-		"a data backup after that": {
-			span:  Span{From: healed, Until: lastLog, Current: false},
-			from:  healed,
-			until: lastLog,
-		},
-		"no log for hours": {
-			span:  Span{From: healed, Until: healed.Add(time.Hour), Current: false},
-			from:  now,
-			until: now,
-		},
-		"beyond its own backups": {
-			span:  Span{From: now.Add(time.Second), Until: now.Add(time.Minute), Current: true},
-			from:  now.Add(time.Second),
-			until: now.Add(time.Minute),
-		},
-		"not read yet": {span: Span{}, from: now, until: now},
-	} {
-		d, s := healthy(t)
-
-		d.History.Span = c.span
-		d.History.Until = now
-		if got := Summarize(s, []*Database{d}); !got.From.Equal(c.from) || !got.Until.Equal(c.until) {
-			t.Errorf("%s: from %s to %s", name, got.From, got.Until)
-		}
-	}
-}
-
 func TestSummarize_ClaimsOnlyWhatHoldsForAll(t *testing.T) {
 	t.Parallel()
 	a, s := healthy(t)
 	b, _ := healthy(t)
-	a.History.Span = Span{From: now.Add(-2 * day), Current: true}
+	a.History.SavedUntil = a.History.Until
+	a.History.Span = Span{From: now.Add(-2 * day), Until: a.History.Until}
 
-	b.History.Span = Span{From: now.Add(-day), Current: true}
 	b.History.Until = now.Add(-5 * time.Minute)
+	b.History.SavedUntil = b.History.Until
+	b.History.Span = Span{From: now.Add(-day), Until: b.History.Until}
 
 	got := Summarize(s, []*Database{a, b})
 	if !got.Known {
@@ -497,8 +462,8 @@ func TestObserve_AnUnchangedLogLacksNothing(t *testing.T) {
 		d, s := healthy(t)
 		c.change(d, &s)
 
-		if d.Observe(d.Facts, now); d.History.Until.Equal(now) != c.advances {
-			t.Errorf("%s: until %s", name, d.History.Until)
+		if d.Observe(d.Facts, now); d.History.SavedUntil.Equal(now) != c.advances {
+			t.Errorf("%s: until %s", name, d.History.SavedUntil)
 		}
 	}
 }

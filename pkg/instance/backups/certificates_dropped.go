@@ -231,7 +231,11 @@ func (c *certificateTracker) updateVerdicts() {
 
 		// Even the latest moment needs the log backups before the newest, and those can have other certificates.
 		mayNeedUnknownCertificate := len(needed) > 0 && !db.hasReadCertificateUses
-		verdict := rules.Certificates{NeedsFullBackup: c.wasRotated(db), NewestUnusable: mayNeedUnknownCertificate}
+		verdict := rules.Certificates{
+			NeedsFullBackup: c.wasRotated(db),
+			NewestUnusable:  mayNeedUnknownCertificate,
+			AreUnread:       mayNeedUnknownCertificate,
+		}
 
 		for _, thumbprint := range needed {
 			if db.certificateUses.FullNeeds(db.DifferentialBase, thumbprint) && c.isRetired(db, thumbprint) {

@@ -163,7 +163,7 @@ func TestDroppedCertificate_NoTimeIsRestorableWhileTheOlderBackupsAreUnread(t *t
 		for range 60 {
 			time.Sleep(time.Second)
 
-			if s := w.primary().summary(); !s.Until.IsZero() && !s.From.After(s.Until) {
+			if s := w.primary().summary(); !s.Until.IsZero() {
 				w.t.Fatalf("%s to %s is called restorable", s.From, s.Until)
 			}
 		}
@@ -188,7 +188,7 @@ func TestDroppedCertificate_OfTheNewestChainLeavesNoRestorableTimeUntilAFullBack
 		w.dropCertificate(old)
 		w.problem(time.Minute, backup.SeverityFailing, rules.ReasonCertificateDropped, "the newest backups")
 
-		if s := w.primary().summary(); !s.From.After(s.Until) {
+		if s := w.primary().summary(); !s.Until.IsZero() {
 			w.t.Errorf("%s to %s is called restorable", s.From, s.Until)
 		}
 
@@ -269,7 +269,7 @@ func TestDroppedCertificate_ThatWasNeverSavedIsNotSaidToBeInTheArchive(t *testin
 		old := w.encryptOrders(true, false)
 		w.problem(time.Minute, backup.SeverityFailing, "CertificateNotSaved")
 
-		if s := w.primary().summary(); !s.From.After(s.Until) {
+		if s := w.primary().summary(); !s.Until.IsZero() {
 			w.t.Errorf("%s to %s is called restorable without a saved certificate", s.From, s.Until)
 		}
 

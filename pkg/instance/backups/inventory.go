@@ -36,6 +36,9 @@ type inventory struct {
 	// temporarilySkipped names the databases that are not active for a short time, because they are being replaced or
 	// are about to join the group.
 	temporarilySkipped []string
+	// hasUnrepairedLoss is true from the loss of a backup until the archive's small objects are checked, which may be
+	// lost too.
+	hasUnrepairedLoss bool
 }
 
 // surveyScope is the server's role and epoch, which decide which databases a survey covers.
@@ -140,7 +143,7 @@ func (inv *inventory) whySkipped(db *database, busyNames, neverJoiningNames []st
 	case db.System && (!inv.isManaged() || !inv.ownsArchive()):
 		return skippedAsSystem
 	case inv.containsName(inv.policy.Excluded, db.Name):
-		return "it is in spec.backup.excludedDatabases"
+		return skippedAsExcluded
 	case db.State == stateRestoring, db.State == stateStandby:
 		return "it is " + db.State
 	case db.InGroup || db.System || !inv.isManaged():
@@ -161,7 +164,10 @@ func (inv *inventory) whySkipped(db *database, busyNames, neverJoiningNames []st
 	return ""
 }
 
-const skippedAsSystem = "it is a system database"
+const (
+	skippedAsSystem   = "it is a system database"
+	skippedAsExcluded = "it is in spec.backup.excludedDatabases"
+)
 
 // These reasons only delay the first backup of a database outside the group.
 const (

@@ -187,6 +187,7 @@ func (q *jobQueue) currentSituation() rules.Situation {
 		Now:                  q.now(),
 		Mode:                 q.policy.Mode,
 		Replica:              q.Identity.Pod,
+		RunsRestores:         q.inventory.currentSurveyNumber != 0 && q.inventory.hasAllDatabases(),
 		Commands:             advice.For(q.Config.Namespace, q.Config.Name),
 		Slots:                q.inventory.slots,
 		Epoch:                q.terms.current.Epoch,

@@ -413,7 +413,9 @@ func (r *jobRunner) beginNextBackupOf(req *request) bool {
 	choice := rules.Choice{Database: &db.Database, Kind: chain.Log}
 	if kind == chain.Full {
 		choice = db.FullBackup(situation, rules.Requested)
-		choice.CopyOnly = choice.CopyOnly || req.copyOnly
+		// A copy-only backup starts no log chain, so the moments after it could not be restored.
+		startsLogChain := db.HasLogs() && db.NextLogBackupLSN.IsZero()
+		choice.CopyOnly = choice.CopyOnly || (req.copyOnly && !startsLogChain)
 	}
 
 	if why := r.requests.whyImpossible(req, db, situation); why != "" {

@@ -29,6 +29,11 @@ type repairState struct {
 // repairIfDue writes the small objects of the archive again that the store has lost or damaged.
 func (m *maintenance) repairIfDue() {
 	repair := &m.repair
+	if m.inventory.hasUnrepairedLoss {
+		m.inventory.hasUnrepairedLoss = false
+		repair.job.dueAt = 0
+	}
+
 	// The search for earlier archives says whether this one has an origin.
 	if !m.isDue(&repair.job) || m.predecessors.job.isRunning {
 		return

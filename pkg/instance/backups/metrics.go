@@ -88,8 +88,8 @@ func (c *collector) Collect(ch chan<- prometheus.Metric) {
 		}
 
 		// A database without log backups gets this metric only to show that it cannot be restored at all.
-		if db.hasLogs || db.restorableUntil.IsZero() {
-			emit(c.restorable, unixSeconds(db.restorableUntil), db.name)
+		if db.hasLogs || db.savedUntil.IsZero() {
+			emit(c.restorable, unixSeconds(db.savedUntil), db.name)
 		}
 	}
 }

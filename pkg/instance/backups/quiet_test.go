@@ -24,8 +24,8 @@ func TestHole_LeavesTheQuietTimeBeforeItRestorable(t *testing.T) {
 				n.sql(cause)
 
 				for range 30 {
-					if time.Sleep(10 * time.Second); n.summary().Until.Before(promised) {
-						w.t.Errorf("the summary goes back from %s to %s", promised, n.summary().Until)
+					if time.Sleep(10 * time.Second); w.claim("orders").SavedUntil.Before(promised) {
+						w.t.Errorf("the possible loss goes back from %s: %+v", promised, w.claim("orders"))
 						break
 					}
 				}

@@ -48,16 +48,18 @@ type archiveReading struct {
 	tailIsOutdated bool
 	// storedDuringRead has the backups that were uploaded during the running reading, which may miss them.
 	storedDuringRead []chain.Set
-	span             spanReading
-	certificateUses  archive.CertificateUses
+	// uncheckedLogs are in the store, but count only once a check has found the backups that they continue.
+	uncheckedLogs   []chain.Set
+	span            spanReading
+	certificateUses archive.CertificateUses
 	// hasReadCertificateUses is false while certificateUses knows only the tail and this run's uploads.
 	hasReadCertificateUses bool
 	lossState
 }
 
 // beginTailReadings keeps the knowledge of each database's newest backups (its tail) up to date. It reads the tail from
-// the archive if it is unknown, is outdated or has a hole. Otherwise it only checks, at intervals, that the store still
-// has the files.
+// the archive if it is unknown, is outdated or has a hole. Otherwise it only checks that the store still has the
+// files: after each log backup, and at intervals while none comes.
 func (r *archiveReader) beginTailReadings() {
 	r.reviewDamageIfDue()
 
@@ -77,7 +79,7 @@ func (r *archiveReader) beginTailReadings() {
 		switch {
 		case db.tail == nil || db.tailIsOutdated || !db.HoleSince.IsZero():
 			r.readTail(db)
-		case !db.System && r.monotonicNow() >= db.nextFileCheckAt:
+		case len(db.uncheckedLogs) > 0, !db.System && r.monotonicNow() >= db.nextFileCheckAt:
 			r.checkFiles(db)
 		}
 	}
@@ -144,6 +146,7 @@ func (r *archiveReader) replaceTail(db *database, tail *archive.CheckedTail, str
 
 	db.tail = tail
 	db.storedDuringRead = nil
+	db.uncheckedLogs = nil
 	db.span.needsReading = true
 	r.updateHistoryFromTail(db)
 
@@ -154,7 +157,7 @@ func (r *archiveReader) replaceTail(db *database, tail *archive.CheckedTail, str
 }
 
 // addStoredSet updates what is known about the archive after a backup has been uploaded, so that the archive need not
-// be read again. The backup becomes its database's newest, and can extend the span of time that is restorable.
+// be read again. A log backup is worth nothing without the backups before it, so it waits for their check.
 func (r *archiveReader) addStoredSet(set chain.Set) {
 	db := r.inventory.databaseOf(set)
 	if db == nil {
@@ -170,22 +173,29 @@ func (r *archiveReader) addStoredSet(set chain.Set) {
 		return
 	}
 
-	db.tail.Add(set)
 	db.certificateUses.Add(set)
 
-	// The restorable span is read again if a log backup does not continue it, or if a running reading may
-	// miss that backup.
 	if set.Kind == chain.Log {
-		wasExtended := db.span.Extend(set)
-		if !wasExtended || db.span.readJob.isRunning {
+		db.uncheckedLogs = append(db.uncheckedLogs, set)
+		db.readJob.dueAt = 0
+	} else {
+		db.tail.Add(set)
+		r.updateHistoryFromTail(db)
+	}
+}
+
+// addCheckedLogs makes the oldest of the unchecked log backups a database's newest, which can extend its span.
+func (r *archiveReader) addCheckedLogs(db *database, count int) {
+	for _, log := range db.uncheckedLogs[:count] {
+		db.tail.Add(log)
+
+		// The span is read again if a log backup does not continue it, or if a running reading may miss that backup.
+		if !db.span.Extend(log) || db.span.readJob.isRunning {
 			db.span.needsReading = true
 		}
 	}
 
-	if db.tail.Log != nil && db.span.Until.Before(db.tail.Log.End) {
-		db.span.needsReading = true
-	}
-
+	db.uncheckedLogs = db.uncheckedLogs[count:]
 	r.updateHistoryFromTail(db)
 }
 
@@ -198,15 +208,18 @@ func (r *archiveReader) updateHistoryFromTail(db *database) {
 	db.SetHistory(rules.History{
 		From:         tail.From,
 		Until:        tail.Until(),
+		SavedUntil:   tail.SavedUntil(),
 		Full:         rules.SummaryOfSet(tail.Full),
 		Differential: rules.SummaryOfSet(tail.Differential),
 		Log:          rules.SummaryOfSet(tail.Log),
 		HasBase:      tail.HasBase,
 		Hole:         tail.Hole(),
 		Span: rules.Span{
-			From:    db.span.From,
-			Until:   db.span.Until,
-			Current: !db.span.Until.Before(tail.Until()),
+			From:       db.span.From,
+			Until:      db.span.Until,
+			Last:       db.span.LastLSN(),
+			FollowsGap: db.span.FollowsGap(),
+			IsOutdated: db.span.needsReading || db.span.readJob.isRunning,
 		},
 	}, r.now())
 	r.certificates.recordCertificatesOfTail(db)

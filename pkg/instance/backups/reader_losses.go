@@ -18,9 +18,9 @@ import (
 
 const reasonObjectsLost = "ObjectsLost"
 
-// fileCheckInterval is the pause between two checks of the files of a database's newest chain. A loss is to be found
-// within 15 minutes, and this leaves three of them for the work.
-const fileCheckInterval = 12 * time.Minute
+// fileCheckInterval is the pause between two checks of the files of an idle database. A loss is to be found
+// within 15 minutes, and this leaves two of them for the work.
+const fileCheckInterval = 13 * time.Minute
 
 // checksPerBaseReading says that only one in so many checks reads the manifest of the full backup while the listing
 // shows it unchanged.
@@ -41,7 +41,8 @@ type lossState struct {
 // in full, which finds and reports the cause.
 func (r *archiveReader) checkFiles(db *database) {
 	arch := r.store.archive
-	census := db.tail.Census
+	census := db.tail.Census.WithStartOf(db.span.Span)
+	logCount := len(db.uncheckedLogs)
 
 	db.fileCheckCount++
 	if db.fileCheckCount%checksPerBaseReading == 0 {
@@ -57,6 +58,10 @@ func (r *archiveReader) checkFiles(db *database) {
 			r.runningReadings--
 			db.tailIsOutdated = db.tailIsOutdated || !unchanged
 			db.storedDuringRead = nil
+
+			if unchanged && logCount > 0 {
+				r.addCheckedLogs(db, logCount)
+			}
 		}
 	})
 }
@@ -147,8 +152,8 @@ func (r *archiveReader) detectLoss(db *database, tail *archive.CheckedTail) {
 	db.HoleClosedAt = time.Time{}
 	// The last log backup may be the lost one, so it no longer proves that an idle database is in the store.
 	db.LastLog = rules.TakenLog{}
-	// The span of time to which the database can be restored is no longer known.
-	db.span.Span = archive.Span{}
+	db.span.forget()
+	r.inventory.hasUnrepairedLoss = true
 	r.recordLostObject(db.lastLoss)
 }
 
@@ -176,14 +181,19 @@ func (r *archiveReader) forgetLostObject(key string) {
 	r.showLostObjects()
 }
 
+// showLostObjects brings the note up to date that says what can no longer be restored, and names an object.
 func (r *archiveReader) showLostObjects() {
+	lostTime := r.describeLostTime()
+
 	var lossErr error
 	if len(r.lostObjects) > 0 {
 		lossErr = r.lostObjects[len(r.lostObjects)-1]
+	} else if lostTime != "" {
+		lossErr = errors.New("objects were deleted from the store")
 	}
 
 	r.timeline.discardListing()
-	r.recordProblem(reasonObjectsLost, backup.SeverityNote, "the archive has holes",
+	r.recordProblem(reasonObjectsLost, backup.SeverityNote, cmp.Or(lostTime, "the archive has holes"),
 		"check the bucket for a rule that deletes or archives objects; "+
 			advice.For(r.Config.Namespace, r.Config.Name).ListBackups()+" shows what can be restored", lossErr)
 }

@@ -3,6 +3,7 @@
 package backups
 
 import (
+	"math"
 	"net/http/httptest"
 	"slices"
 	"strings"
@@ -130,6 +131,7 @@ func TestLoss_IsReportedAtOnceByWhatMeetsIt(t *testing.T) {
 			inWorld(t, setup{}, func(w *world) {
 				n := w.ready("orders")
 				w.writeFor(startupDelay+5*time.Minute, "orders")
+				time.Sleep(10 * time.Second) // The check of the last log backup must not be what meets it.
 				w.slowData()
 				meet(w, n, w.ofKind(chain.Full)[0])
 				w.problem(2*time.Second, backup.SeverityFailing, "BackupLost")
@@ -210,16 +212,12 @@ func TestLoss_CostOfTheCheck(t *testing.T) {
 				r := w.store.Requests()
 				n := len(names)
 				search := 1 + 2*n + 3
-				all := 24 * (r.Total() - 5*r.Upload - search - 4) / n
-				lists := 24 * (r.List - search - 2) / n
-				w.t.Logf("a day: %d requests for one database, %d of them listings; %d for 800", all, lists, 800*all)
+				all := float64(r.Total()-5*r.Upload-search-4) / float64(r.Upload)
+				lists := float64(r.List-search-2) / float64(r.Upload)
+				w.t.Logf("each log backup: %.1f requests, %.1f of them listings", all, lists)
 
-				if all != 504 {
-					w.t.Errorf("%d requests a day, want 504; in an hour: %+v", all, r)
-				}
-
-				if lists != 360 {
-					w.t.Errorf("%d listings a day, want 360; in an hour: %+v", lists, r)
+				if math.Round(10*all) != 42 || lists != 3 {
+					w.t.Errorf("want 4.2 requests, 3 of them listings; in an hour: %+v", r)
 				}
 
 				if r.Put != r.Upload {

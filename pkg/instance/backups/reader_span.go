@@ -4,10 +4,14 @@ package backups
 
 import (
 	"context"
+	"fmt"
+	"slices"
 	"time"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/archive"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/rules"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
 // spanReading holds the span of time without a hole to which one database can be restored, which the status shows.
@@ -17,6 +21,103 @@ type spanReading struct {
 	readJob      backgroundJob
 	needsReading bool
 	failure      rules.Failure
+	// forgotten is the last span that was known, while none is.
+	forgotten backup.Window
+	// lost has the moments that were restorable, and that the store has lost. lostAt is when that was last found.
+	lost   backup.Window
+	lostAt time.Time
+}
+
+// forget makes the span unknown until it has been read again.
+func (s *spanReading) forget() {
+	s.forgotten = s.lastKnown()
+	s.Span = archive.Span{}
+	s.needsReading = true
+}
+
+// lastKnown returns the span, or the last one that was known.
+func (s *spanReading) lastKnown() backup.Window {
+	if s.From.IsZero() {
+		return s.forgotten
+	}
+
+	return backup.Window{From: s.From, Until: s.Until}
+}
+
+// replaceSpan records a new reading of a database's span. The status says which moments of the previous one it lacks,
+// unless they may have expired.
+func (r *archiveReader) replaceSpan(db *database, span archive.Span) {
+	findLost := func(wanted backup.Window) (backup.Window, bool) {
+		wanted.From = slices.MaxFunc([]time.Time{wanted.From, r.now().Add(-r.policy.Retention())}, time.Time.Compare)
+		return backup.FindUncovered(span.Windows, wanted)
+	}
+
+	newlyLost, isNewlyLost := findLost(db.span.lastKnown())
+	_, isStillLost := findLost(db.span.lost)
+
+	db.span.Span = span
+	db.span.forgotten = backup.Window{}
+
+	switch {
+	case isNewlyLost:
+		db.span.lost, db.span.lostAt = newlyLost, r.now()
+		r.showLostObjects()
+	case !isStillLost && !db.span.lostAt.IsZero():
+		db.span.lost, db.span.lostAt = backup.Window{}, time.Time{}
+		r.showLostObjects()
+	}
+}
+
+// describeLostTime says which restorable time the store has lost in the last day, or returns "".
+func (r *archiveReader) describeLostTime() string {
+	const maxNames = 5
+
+	var names []string
+	var times []time.Time
+
+	for _, db := range r.inventory.databases {
+		if r.now().Sub(db.span.lostAt) < oneDay {
+			names = append(names, db.Name)
+			times = append(times, db.span.lost.From, db.span.lost.Until)
+		}
+	}
+
+	if len(names) == 0 {
+		return ""
+	}
+
+	return fmt.Sprintf("backups of %s are gone, so times from %s to %s can no longer be restored",
+		humanize.Some(names, maxNames),
+		humanize.RFC3339(slices.MinFunc(times, time.Time.Compare)),
+		humanize.RFC3339(slices.MaxFunc(times, time.Time.Compare)))
+}
+
+// compareWithListing has the backups of each database read again for which a listing of the archive lacks a moment
+// that claimed has. claimed must be from before the listing.
+func (r *archiveReader) compareWithListing(timeline backup.Timeline, claimed []backup.Restorable, onlyDatabase string) {
+	for _, claim := range claimed {
+		db := r.inventory.databasesByName[claim.Database]
+
+		wasListed := onlyDatabase == "" || onlyDatabase == claim.Database
+		if db == nil || db.tail == nil || !wasListed || claim.Limit != "" || claim.From.IsZero() {
+			continue
+		}
+
+		var listed backup.DatabaseTimeline
+		if i := slices.IndexFunc(timeline.Databases, claim.Is); i >= 0 {
+			listed = timeline.Databases[i]
+		}
+
+		from := slices.MaxFunc([]time.Time{claim.From, listed.ListedFrom}, time.Time.Compare)
+		if _, isLacking := backup.FindUncovered(
+			listed.Windows,
+			backup.Window{From: from, Until: claim.Until},
+		); isLacking {
+			db.tailIsOutdated = true
+			db.span.forget()
+			r.updateHistoryFromTail(db)
+		}
+	}
 }
 
 // beginSpanReadings starts to read, for each database where it is out of date, the span of time to which the database
@@ -62,12 +163,11 @@ func (r *archiveReader) readSpan(db *database) {
 
 			switch {
 			case err != nil:
-				db.span.Span = archive.Span{}
-				db.span.needsReading = true
+				db.span.forget()
 				r.delayNextAttempt(&db.span.failure)
 			// A loss that was found during the reading makes the result invalid.
 			case db.ObjectLostAt.Equal(lastLossAt):
-				db.span.Span = span
+				r.replaceSpan(db, span)
 				// BesideGroup marks a secondary's own database that has the name of one in the group.
 				db.BesideGroup = groupHasSameName && !r.serverState.isPrimary
 				db.span.failure = rules.Failure{}

@@ -35,6 +35,8 @@ type report struct {
 	builtAsPrimary bool
 	tolerance      time.Duration
 	databases      []databaseReport
+	// restorable has all user databases, also those without backups.
+	restorable []backup.Restorable
 	// lastBackups is nil unless the databases and the archive are known.
 	lastBackups *backup.LastBackups
 	// userDatabaseCount counts the user databases, with or without backups.
@@ -47,8 +49,8 @@ type report struct {
 type databaseReport struct {
 	name string
 	// backupsAreKnown is true if the archive was read. A zero time then means that there is no such backup.
-	backupsAreKnown, hasLogs                                   bool
-	lastFullAt, lastDifferentialAt, lastLogAt, restorableUntil time.Time
+	backupsAreKnown, hasLogs                              bool
+	lastFullAt, lastDifferentialAt, lastLogAt, savedUntil time.Time
 	// timeUntilLogFull is the time until the transaction log is full. It is zero if the log does not grow.
 	timeUntilLogFull time.Duration
 	// testable is what a restore test needs to know, if the database is online.
@@ -75,12 +77,14 @@ func (s *Scheduler) Summary() *backup.Summary {
 	}
 
 	summary := published.Summary
-	// A report from before a change of role covers the wrong databases.
-	if facts := s.View.Snapshot(); published.builtAsPrimary != (facts.LastRole == ag.RolePrimary) {
-		summary.Known = false
-	}
+	summary.Known = summary.Known && !s.isOfOtherRole(published)
 
 	return &summary
+}
+
+// isOfOtherRole reports whether a report is from before a change of role, and so covers the wrong databases.
+func (s *Scheduler) isOfOtherRole(published *report) bool {
+	return published.builtAsPrimary != (s.View.Snapshot().LastRole == ag.RolePrimary)
 }
 
 // publishReport builds the report on the backups, with their problems and the state of each database, and publishes it.
@@ -161,6 +165,10 @@ func (r *reporter) addSpoolAndDatabases(newReport *report, situation rules.Situa
 	for _, db := range r.inventory.databases {
 		if !db.System && !db.isRestoredCopy && !r.Config.Containment().IsSystemDatabase(db.Name) {
 			newReport.userDatabaseCount++
+		}
+
+		if !db.System && r.isManaged() {
+			newReport.restorable = append(newReport.restorable, r.inventory.restorableOf(db, situation))
 		}
 	}
 }
@@ -244,11 +252,12 @@ func (r *reporter) reportOn(db *rules.Database, situation rules.Situation) datab
 	case history.Empty():
 		result.backupsAreKnown = true
 	default:
-		result.backupsAreKnown = true
+		restorable := db.Restorable(situation)
+		result.backupsAreKnown = restorable.Limit != backup.LimitUnread || situation.StoreFailure.Failing()
 		result.lastFullAt = history.Full.Finish
 		result.lastDifferentialAt = history.Differential.Finish
 		result.lastLogAt = history.Log.Finish
-		result.restorableUntil = history.Until
+		result.savedUntil = restorable.SavedUntil
 	}
 
 	return result

@@ -39,6 +39,8 @@ func (t *requestTracker) checkRestorable(sets []chain.Set) error {
 		case db.System:
 		case db.History == nil:
 			return fmt.Errorf("the earlier backups of %s could not be read", db.Name)
+		case len(db.uncheckedLogs) > 0:
+			return fmt.Errorf("the earlier backups of %s could not be checked", db.Name)
 		case db.History.Empty():
 			return fmt.Errorf("%s has no full backup in the store", db.Name)
 		case db.History.Hole != nil:

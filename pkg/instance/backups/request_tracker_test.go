@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/chain"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/store"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/store/storetest"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume"
@@ -132,9 +131,10 @@ func TestRequest_DoesNotUseASurveyThatBeganBeforeIt(t *testing.T) {
 		primary.createOutside("fresh")
 		time.AfterFunc(3*time.Second, func() { close(mayAnswer) })
 
-		w.ends(primary.task(ag.BackupTask{}), "")
+		answer := primary.task(ag.BackupTask{})
+		w.ends(answer, "")
 
-		if !slices.ContainsFunc(w.sets("fresh"), func(set chain.Set) bool { return set.CopyOnly }) {
+		if !slices.Contains(answer.Coverage.Stored.Names, "fresh") {
 			w.t.Error("the request has left out fresh")
 		}
 	})

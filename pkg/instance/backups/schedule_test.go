@@ -381,6 +381,8 @@ func TestRequests(t *testing.T) {
 func TestTimeline_BoundsWhatCallersCause(t *testing.T) {
 	inWorld(t, setup{}, func(w *world) {
 		n := w.ready("orders")
+		time.Sleep(time.Minute) // A listing is repeated after an upload, so the first log backup must be in the store.
+
 		get := func() (timeline backup.Timeline, code int) {
 			answer := httptest.NewRecorder()
 			n.ServeTimeline(answer, httptest.NewRequest(http.MethodGet, managerapi.PathBackups, nil))

@@ -144,6 +144,7 @@ func (s *surveyResult) parseResults(results []mssql.Result, hasSeedings bool) {
 
 	for i, row := range results[0].All() {
 		s.databases[i] = readDatabase(row)
+		s.databases[i].Created = s.at.Add(-time.Duration(row.Int("age_seconds")) * time.Second)
 		s.ignoresCase = row.Bool("ignores_case")
 		s.utcOffset = time.Duration(row.Int("utc_offset")) * time.Minute
 		byID[s.databases[i].id] = &s.databases[i]

@@ -33,16 +33,16 @@ const (
 type timelineCache struct {
 	mu      sync.Mutex
 	archive *archive.Archive
-	// listingJSON is the listing as JSON, and err is its failure.
-	listingJSON []byte
-	err         error
+	// listing is nil if there is none, and err is its failure.
+	listing *backup.Listing
+	err     error
 	// listingDone is closed when the running listing ends. It is nil if none is running.
 	listingDone chan struct{}
 	// nextListingAt is the earliest time for another listing, and staleAt is the time from which one is needed.
 	nextListingAt, staleAt time.Duration
-	// database is the name for which listingJSON was listed, or empty for all.
+	// database is the name for which listing was listed, or empty for all.
 	database string
-	// expiresAt is the time from which listingJSON is no longer served.
+	// expiresAt is the time from which listing is no longer served.
 	expiresAt time.Duration
 	// lossCount counts the calls of discardListing.
 	lossCount int
@@ -53,7 +53,7 @@ func (c *timelineCache) setArchive(arch *archive.Archive) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.archive = arch
-	c.listingJSON = nil
+	c.listing = nil
 	c.err = nil
 	c.staleAt = 0
 }
@@ -70,7 +70,7 @@ func (c *timelineCache) markStale() {
 func (c *timelineCache) discardListing() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.listingJSON = nil
+	c.listing = nil
 	c.staleAt = 0
 	c.lossCount++
 }
@@ -100,13 +100,13 @@ func (s *Scheduler) ServeTimeline(w http.ResponseWriter, r *http.Request) {
 
 	cache := &s.timeline
 	cache.mu.Lock()
-	text := cache.listingJSON
+	listing := cache.listing
 
 	err := cache.err
 	isArchiveOpen := cache.archive != nil
 	// A listing of another database, or an expired one, is not served.
 	if cache.database != database || s.monotonicNow() >= cache.expiresAt {
-		text = nil
+		listing = nil
 		err = nil
 	}
 
@@ -116,9 +116,12 @@ func (s *Scheduler) ServeTimeline(w http.ResponseWriter, r *http.Request) {
 	switch {
 	case err != nil:
 		http.Error(w, withRemedy(err).Error(), http.StatusBadGateway)
-	case text != nil:
+	case listing != nil:
+		current := *listing
+		current.Timeline = current.WithLiveLogs(s.Restorable())
+
 		w.Header().Set("Content-Type", "application/json")
-		_, _ = w.Write(text) // this fails only if the connection is closed
+		_ = json.NewEncoder(w).Encode(current) // this fails only if the connection is closed
 	case isArchiveOpen:
 		w.Header().Set(managerapi.HeaderStillListing, "true")
 		http.Error(w, "the archive is being listed; try again in a moment", http.StatusServiceUnavailable)
@@ -165,17 +168,19 @@ func (s *Scheduler) listTimeline(database string) <-chan struct{} {
 
 	s.postToLoop(func() {
 		droppedCertificates := slices.Collect(maps.Keys(s.archiver.certificates.droppedAt))
+		claimed := s.Restorable()
+
+		s.archiver.inventory.requestSurvey() // The response says which live logs continue the backups.
 		s.archiver.startWorker(time.Hour, func(ctx context.Context) func() {
 			timeline, problems, err := arch.Listing(ctx, database, droppedCertificates...)
 			timeline.Unusable = archive.DescribeProblems(problems)
-			text, _ := json.Marshal(timeline) // cannot fail
 
 			cache.mu.Lock()
 			defer cache.mu.Unlock()
 
 			isStillValid := cache.archive == arch && cache.lossCount == lossesBefore
 			if isStillValid {
-				cache.listingJSON = text
+				cache.listing = &timeline
 				cache.err = err
 				cache.database = database
 				cache.expiresAt = s.monotonicNow() + timelineMaxAge
@@ -186,9 +191,17 @@ func (s *Scheduler) listTimeline(database string) <-chan struct{} {
 			pause := max(timelinePause, pausePerListingDuration*(s.monotonicNow()-began))
 			cache.nextListingAt = now + min(pause, timelineMaxAge)
 			cache.listingDone = nil
-			close(done)
 
-			// The loop calls this next. The listing may show a loss, and the status must not disagree with it.
+			// The listing may show a loss, and the status must not disagree with it. So the callers wait for the report.
+			s.postToLoop(func() {
+				defer close(done)
+
+				if isStillValid && err == nil && s.archiver.ctx.Err() == nil {
+					s.archiver.reader.compareWithListing(timeline.Timeline, claimed, database)
+					s.archiver.reporter.publishReport()
+				}
+			})
+
 			return s.RecheckFiles
 		})
 	})

@@ -25,6 +25,7 @@ type ServerObjects interface {
 // Backups reports on the backups of the server.
 type Backups interface {
 	Summary() *backup.Summary
+	Restorable() []backup.Restorable
 	ServeTimeline(http.ResponseWriter, *http.Request)
 }
 

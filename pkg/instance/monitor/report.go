@@ -101,6 +101,8 @@ func (m *Monitor) buildReport() managerapi.Report {
 func (m *Monitor) addOptionalParts(report *managerapi.Report) {
 	if m.deps.Backups != nil {
 		report.Backups = m.deps.Backups.Summary()
+		report.Restorable = m.deps.Backups.Restorable()
+		report.Now = m.Clock.Now().Wall
 	}
 
 	report.Uploading = m.deps.Uploading != nil && m.deps.Uploading()

@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/chain"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/local"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume/spool"
@@ -37,6 +38,8 @@ type Deps struct {
 	Others func(ctx context.Context, name string) []objectsync.PeerReport
 	// HasDamagedLog reports whether the last log backup of a database has failed because of damage.
 	HasDamagedLog func(database string) bool
+	// Restorable says to which times the databases of this server can be restored.
+	Restorable func() []backup.Restorable
 	// FindDropObstacle returns why a damaged database cannot be dropped, or "".
 	FindDropObstacle func(ctx context.Context, database string) (string, error)
 	// Restored records that a database has been recovered, before the restore counts as finished.

@@ -124,31 +124,46 @@ func (r *Restorer) Plan(ctx context.Context, query managerapi.PlanQuery) (backup
 		r.identifyDamaged(ctx, conn, assessed, live[0].Bool(tsql.DatabaseGrouped))
 	}
 
-	// The archive was not opened, and the obstacles say why.
-	if assessed.backups == nil {
-		return assessed.RestorePlan, nil
+	// If the archive was not opened, the obstacles say why.
+	if assessed.backups != nil {
+		r.addWindows(ctx, assessed, query)
 	}
 
-	// Add the time ranges to which the database can be restored.
+	return assessed.RestorePlan, nil
+}
+
+// addWindows adds the time ranges to which the database can be restored.
+func (r *Restorer) addWindows(ctx context.Context, assessed *assessment, query managerapi.PlanQuery) {
 	assessed.Zone = cmp.Or(assessed.backups.policy.Zone, "UTC")
+
 	timeline, _, err := assessed.backups.archive.TimelineOf(ctx, assessed.Database)
 	// Cut the ranges whose certificates the archive has lost, but only if this server lacks a certificate too.
 	if err == nil && assessed.hasObstacle(backup.ObstacleCertificate) {
 		_, err = assessed.backups.archive.CutLostCertificates(ctx, &timeline)
 	}
 
-	for _, history := range timeline.Databases {
+	if err != nil && len(assessed.Obstacles) == 0 {
+		assessed.addStoreObstacle(err)
+	}
+
+	var live []backup.Restorable
+	if assessed.backups.isCurrentArchive() {
+		live = r.deps.Restorable()
+	}
+
+	for _, history := range timeline.WithLiveLogs(live).Databases {
 		assessed.Windows = append(assessed.Windows, history.WindowsOfName()...)
 		assessed.ListedFrom = cmp.Or(history.ListedFrom, assessed.ListedFrom)
 	}
 
 	slices.SortStableFunc(assessed.Windows, func(x, y backup.Window) int { return x.From.Compare(y.From) })
 
-	if err != nil && len(assessed.Obstacles) == 0 {
-		assessed.addStoreObstacle(err)
+	// The restore still tries, because that knowledge can be half a minute old. For the latest moment, a full backup helps.
+	lacksLiveLog := func(db backup.Restorable) bool { return db.Database == assessed.Database && !db.LiveLog }
+	if assessed.LogFirst && !query.At.IsZero() && slices.ContainsFunc(live, lacksLiveLog) {
+		assessed.Notes = append(assessed.Notes, "the log of "+assessed.Database+" is not known to continue its "+
+			"backups. If it does not, this moment cannot be restored, and nothing is changed")
 	}
-
-	return assessed.RestorePlan, nil
 }
 
 // identifyDamaged names the damaged live database in the plan, and the states of its other copies. Only a replacement

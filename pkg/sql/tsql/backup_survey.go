@@ -66,6 +66,7 @@ func surveyStatements(survey BackupSurvey) []string {
 		"SET NOCOUNT ON", setLockTimeout,
 		`SELECT d.database_id, d.name, d.state, d.recovery_model, d.is_read_only, d.is_in_standby, d.is_encrypted,
   d.log_reuse_wait_desc,
+  DATEDIFF(second, d.create_date, GETDATE()) AS age_seconds,
   DATEDIFF(minute, GETUTCDATE(), GETDATE()) AS utc_offset,
   CASE WHEN N'a' = N'A' THEN 1 ELSE 0 END AS ignores_case,
   CASE WHEN d.replica_id IS NULL THEN 0 ELSE 1 END AS grouped,

@@ -147,6 +147,7 @@ func (r *Rig) Start() {
 		Restored:         func(string, string) error { return nil },
 		RemoveFile:       os.Remove,
 		HasDamagedLog:    func(string) bool { return false },
+		Restorable:       func() []backup.Restorable { return nil },
 		FindDropObstacle: func(context.Context, string) (string, error) { return "", nil },
 	})
 	r.Importer = imports.New(r.Restorer, site)
