@@ -37,7 +37,6 @@ const (
 	wrongStoreKey     = `kubectl patch secret {name}-keys -p '{"stringData":{"AWS_SECRET_ACCESS_KEY":"wrong"}}'`
 	rightStoreKey     = `kubectl patch secret {name}-keys -p "{\"data\":$(kubectl get secret ` + storeSecret +
 		` -n ` + namespace + ` -o jsonpath={.data})}" -n ` + namespace
-	// A requested backup is copy-only, and so begins no chain of log backups.
 	awaitLogBackup = "until kubectl mssql status {name} -n " + namespace +
 		" | grep -q 'restorable from'; do sleep 1; done"
 	controllers = "kubectl scale deployment kubectl-mssql-controller -n mssql-system --replicas "

@@ -33,6 +33,22 @@ func Age(d time.Duration) string {
 	return fmt.Sprintf("%dd", int(d/day))
 }
 
+// AtMost is like [Age], but rounds up.
+func AtMost(d time.Duration) string {
+	unit := day
+
+	switch {
+	case d <= 10*time.Minute:
+		unit = time.Second
+	case d <= day:
+		unit = time.Minute
+	case d <= 3*day:
+		unit = time.Hour
+	}
+
+	return Age((d + unit - 1).Truncate(unit))
+}
+
 // Duration formats a duration such as a timeout. Unlike [Age], it shows less than a second as 300ms and not as 0s.
 func Duration(d time.Duration) string {
 	if d > 0 && d < time.Second {

@@ -45,7 +45,7 @@ func newCreateCommand(f factory.Factory, s *iostreams.IOStreams) *cobra.Command 
 The last lines name the databases that are in the store, and those that were left out on purpose, such as excluded
 and offline ones. If any other database gets no backup, the command names it and fails.
 
-The backup is copy-only: the schedule and the differential backups continue as before. Clients keep writing.
+The backup is copy-only: the schedule and the differential backups continue as before. Only a backup that has to start a log chain is a regular one. Clients keep writing.
 If the command is interrupted, the backup continues; run it again to follow it.
 
 With --name and --keep-until, the backup stays until that date whatever the retention is, and restores can name it.

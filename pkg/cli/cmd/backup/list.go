@@ -70,6 +70,7 @@ folder with the backups of one group or instance.
 	cmd.Flags().StringVarP(&o.database, "database", "d", "",
 		"Show only the database with exactly this name, and all of its history")
 	arguments.Once(cmd.Flags(), "database")
+	cmd.Flags().BoolVarP(&o.Verbose, "verbose", "v", false, "Show each database, also those that are alike")
 
 	return cmd
 }
@@ -93,6 +94,7 @@ func (o *listOptions) run(ctx context.Context) error {
 		return err
 	}
 
+	list.isUnfolded = o.Verbose
 	list.isOfOneDatabase = o.database != ""
 	if list.isOfOneDatabase && !list.hasDatabases() && list.countUnreadable() == 0 {
 		return exit.Errorf(exit.NotFound, "leave out --database to see the names",

@@ -21,6 +21,8 @@ type listing struct {
 
 	// isOfOneDatabase is true with --database. It matters only to the text output.
 	isOfOneDatabase bool
+	// isUnfolded is true if the text shows each database by itself.
+	isUnfolded bool
 }
 
 type listedArchive struct {
@@ -53,10 +55,13 @@ type listedDatabase struct {
 	// RestoreSeconds is an estimate, or null if none is known.
 	RestoreSeconds *int64 `json:"restoreSeconds"`
 
-	// shownWindows, gaps and lastLog are the input of the text output.
-	shownWindows []backup.Window
-	gaps         []backup.Window
-	lastLog      time.Time
+	// LiveLog is true if the log of the live database continues the last window until now.
+	LiveLog bool `json:"liveLog"`
+	// SavedUntil is the time until which the store then has every commit, and otherwise null.
+	SavedUntil *time.Time `json:"savedUntil"`
+
+	// shown is the input of the text output.
+	shown backups.Shown
 }
 
 type span struct {
@@ -93,9 +98,9 @@ func databasesOf(contents backup.Listing, onlyDatabase string, retention backups
 			Replica:          database.Replica,
 			Bytes:            database.Bytes,
 			RawBytes:         database.RawBytes,
-			shownWindows:     shown.Windows,
-			gaps:             shown.Gaps,
-			lastLog:          database.LastLog,
+			shown:            shown,
+			LiveLog:          !database.SavedUntil.IsZero(),
+			SavedUntil:       humanize.Instant(database.SavedUntil),
 			Windows:          selectSpans(database.Windows, false),
 			Abandoned:        selectSpans(database.Windows, true),
 			Holes:            selectSpans(holes, false),

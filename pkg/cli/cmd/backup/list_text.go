@@ -5,6 +5,8 @@ import (
 	"strings"
 	"time"
 
+	"k8s.io/utils/ptr"
+
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/serverplan"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/topics/backups"
@@ -30,7 +32,7 @@ func (l listing) formatText(now time.Time, terminalWidth int) string {
 	fmt.Fprintf(&out, "Store %s · times in %s\n", l.Store, humanize.Zone(now))
 
 	for _, listed := range l.Archives {
-		listed.writeText(&out, now, timelineWidth, l.isOfOneDatabase)
+		listed.writeText(&out, now, timelineWidth, l.isOfOneDatabase, l.isUnfolded)
 	}
 
 	if l.hasDatabases() {
@@ -42,7 +44,9 @@ func (l listing) formatText(now time.Time, terminalWidth int) string {
 
 // writeText writes an archive's title, databases, named backups and unusable objects. The system databases are only
 // summed up, unless the user has asked for one database.
-func (a listedArchive) writeText(out *strings.Builder, now time.Time, timelineWidth int, isOfOneDatabase bool) {
+func (a listedArchive) writeText(
+	out *strings.Builder, now time.Time, timelineWidth int, isOfOneDatabase, isUnfolded bool,
+) {
 	title := "Archive " + backups.Printable(a.Archive)
 	if a.Name != "" {
 		title += " of " + backups.Printable(a.Namespace+"/"+a.Name)
@@ -73,7 +77,7 @@ func (a listedArchive) writeText(out *strings.Builder, now time.Time, timelineWi
 		fmt.Fprintf(out, "\n%s · %s · %s\n", title, count, humanize.Size(bytes))
 	}
 
-	writeTimelines(out, withTimeline, now, timelineWidth)
+	writeTimelines(out, withTimeline, now, timelineWidth, isUnfolded || isOfOneDatabase)
 	writeSystemDatabases(out, summedUp, now.Location())
 
 	writeNamedBackups(out, a.Named, now.Location(), isOfOneDatabase)
@@ -88,14 +92,15 @@ func (a listedArchive) writeText(out *strings.Builder, now time.Time, timelineWi
 }
 
 // writeTimelines writes a scale, and below it the time line of each database. All begin at the oldest window.
-func writeTimelines(out *strings.Builder, databases []listedDatabase, now time.Time, width int) {
+// In a long list, databases that are alike share one.
+func writeTimelines(out *strings.Builder, databases []listedDatabase, now time.Time, width int, isUnfolded bool) {
 	if len(databases) == 0 {
 		return
 	}
 
 	start := now
 	for _, database := range databases {
-		for _, window := range database.shownWindows {
+		for _, window := range database.shown.Windows {
 			if !window.Abandoned && window.From.Before(start) {
 				start = window.From
 			}
@@ -105,27 +110,45 @@ func writeTimelines(out *strings.Builder, databases []listedDatabase, now time.T
 	startLabel := humanize.Stamp(start, now.Location())
 	fmt.Fprintf(out, "    %s%*s\n", startLabel, max(width-len(startLabel), 4), "now")
 
-	for _, database := range databases {
-		database.writeText(out, start, now, width)
+	groups := backups.Fold(databases, func(a, b listedDatabase) bool {
+		return !isUnfolded && backups.AreAlike(a.shown, b.shown, now)
+	})
+	for _, alike := range groups {
+		writeTimeline(out, alike, start, now, width)
+	}
+
+	if len(groups) < len(databases) {
+		out.WriteString("  Databases that are alike share a time line; -v shows each.\n")
 	}
 }
 
-// writeText writes a database's time line from start to now, and below it the times that can be restored.
-func (d listedDatabase) writeText(out *strings.Builder, start, now time.Time, width int) {
-	fmt.Fprintf(out, "  %s\n    %s\n", d.formatTitle(now), backups.Bar(d.shownWindows, d.lastLog, start, now, width))
+// writeTimeline writes the time line of some databases from start to now, and below it the times that can be restored.
+func writeTimeline(out *strings.Builder, alike []listedDatabase, start, now time.Time, width int) {
+	var each []backups.Shown
 
-	if d.ListedFrom != nil {
-		fmt.Fprintf(out, "    %s\n", backups.DescribeUnlisted(*d.ListedFrom, now.Location()))
+	slowest := alike[0].RestoreSeconds
+
+	for _, database := range alike {
+		each = append(each, database.shown)
+		if ptr.Deref(database.RestoreSeconds, 0) > ptr.Deref(slowest, 0) {
+			slowest = database.RestoreSeconds
+		}
 	}
 
-	lines := append(
-		backups.GapLines(d.gaps, now.Location()),
-		backups.Texts(backups.WindowLines(d.shownWindows, d.lastLog, now))...)
-	if len(d.shownWindows) == 0 && len(d.Windows) > 0 {
-		lines = []string{backups.OnlyNamed}
+	shown := backups.Merge(each)
+	fmt.Fprintf(out, "  %s\n    %s\n",
+		formatTitle(backups.NamesOf(each), shown, now), backups.Bar(shown.Windows, shown.LastLog, start, now, width))
+
+	if !shown.ListedFrom.IsZero() {
+		fmt.Fprintf(out, "    %s\n", backups.DescribeUnlisted(shown.ListedFrom, now.Location()))
 	}
 
-	for _, line := range append(lines, backups.RestoreTime(d.RestoreSeconds)) {
+	lines := shown.Lines(now)
+	if !shown.SavedUntil.IsZero() {
+		lines = append(lines, "possible loss "+backups.Loss(shown.SavedUntil, now))
+	}
+
+	for _, line := range append(lines, backups.RestoreTime(slowest)) {
 		fmt.Fprintf(out, "    %s\n", line)
 	}
 }
@@ -146,16 +169,16 @@ func writeNamedBackup(out *strings.Builder, named backup.Named, zone *time.Locat
 }
 
 // formatTitle returns the line above a database's time line, with its name, size and last full backup.
-func (d listedDatabase) formatTitle(now time.Time) string {
-	title := backups.Printable(d.Name)
+func formatTitle(names string, d backups.Shown, now time.Time) string {
+	title := names
 	if d.Replica != "" {
 		title += " (on " + backups.Printable(d.Replica) + ")"
 	}
 
 	title += " · " + humanize.Size(d.Bytes) + " in the store"
-	if d.LastFull != nil {
+	if !d.LastFull.IsZero() {
 		title += fmt.Sprintf(" · last full %s (%s of data)",
-			humanize.Stamp(*d.LastFull, now.Location()), humanize.Size(d.RawBytes))
+			humanize.Stamp(d.LastFull, now.Location()), humanize.Size(d.RawBytes))
 	}
 
 	return title

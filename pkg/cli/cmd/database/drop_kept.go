@@ -108,7 +108,7 @@ func (o *dropOptions) replacementRunsError() error {
 
 // searchReplicas asks all replicas whether they have the database, and whether their records say that it was kept.
 func (o *dropOptions) searchReplicas(ctx context.Context) (search, error) {
-	managers, err := newManagers(&o.Call)
+	managers, err := backups.Managers(&o.Call)
 	if err != nil {
 		return search{}, err
 	}

@@ -7,14 +7,13 @@ import (
 	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/topics/backups"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
 const (
 	// unknownCell stands for a fact that no replica has told.
 	unknownCell = "?"
-	// maxUnfoldedRows is the number of rows up to which each database of a server has its own.
-	maxUnfoldedRows = 10
 	// namesInFoldedRow is the number of databases that a folded row names.
 	namesInFoldedRow = 2
 )
@@ -180,23 +179,9 @@ func tabulate(items []Item) [][]string {
 
 // tabulateFolded is like tabulate, but gives equal rows one line if there are many rows.
 func tabulateFolded(items []Item) [][]string {
-	rows := collectRows(items)
-	if len(rows) <= maxUnfoldedRows {
-		return tabulate(items)
-	}
-
-	var folds [][]row
-	for _, r := range rows {
-		if i := slices.IndexFunc(folds, r.fitsInto); i >= 0 {
-			folds[i] = append(folds[i], r)
-		} else {
-			folds = append(folds, []row{r})
-		}
-	}
-
-	table := make([][]string, 0, len(folds))
-	for _, fold := range folds {
-		table = append(table, formatRows(fold))
+	var table [][]string
+	for _, alike := range backups.Fold(collectRows(items), row.isLike) {
+		table = append(table, formatRows(alike))
 	}
 
 	return table
@@ -211,11 +196,9 @@ func collectRows(items []Item) []row {
 	return rows
 }
 
-// fitsInto reports whether a row may share a line with all rows of a fold.
-func (r row) fitsInto(fold []row) bool {
-	return !slices.ContainsFunc(fold, func(other row) bool {
-		return r.rowTraits != other.rowTraits || !backup.AreAlike(r.lastBackupAt, other.lastBackupAt, r.now)
-	})
+// isLike reports whether two rows may share a line.
+func (r row) isLike(other row) bool {
+	return r.rowTraits == other.rowTraits && backup.AreAlike(r.lastBackupAt, other.lastBackupAt, r.now)
 }
 
 // formatRows returns the cells of the line for one or more equal rows. It has their total size, and the oldest of their

@@ -12,6 +12,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/kube/cluster"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/topics/backups"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
 )
@@ -29,7 +30,7 @@ type survey struct {
 
 // takeSurvey sends two requests to each replica, all at once: for its inventory and for its report.
 func takeSurvey(ctx context.Context, call *change.Call) (survey, error) {
-	managers, err := newManagers(call)
+	managers, err := backups.Managers(call)
 	if err != nil {
 		return survey{}, err
 	}
@@ -50,16 +51,6 @@ func takeSurvey(ctx context.Context, call *change.Call) (survey, error) {
 	s.now = cmp.Or(s.reports[s.primary].Report.Now, s.now)
 
 	return s, nil
-}
-
-// newManagers returns a client for the instance managers.
-func newManagers(call *change.Call) (*cluster.Managers, error) {
-	config, err := call.Factory.RESTConfig()
-	if err != nil {
-		return nil, err
-	}
-
-	return cluster.NewManagers(config)
 }
 
 func (s survey) operatorTakesBackups() bool { return s.ServerSpec().Backup.Managed() }

@@ -136,7 +136,8 @@ func (r *restore) describeSource(userPlan *change.Plan, plan backup.RestorePlan)
 		userPlan.DetailIf(!line.IsLoss, "window", "%s", strings.Join(strings.Fields(line.Text), " "))
 	}
 
-	if plan.LogFirst && !plan.FullFirst {
+	hasLiveWindow := slices.ContainsFunc(plan.Windows, func(w backup.Window) bool { return w.LiveLog })
+	if plan.LogFirst && !plan.FullFirst && !hasLiveWindow {
 		userPlan.Detail("window", "and from then until now, with the log backup that is taken first")
 	}
 

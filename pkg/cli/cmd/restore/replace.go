@@ -18,7 +18,6 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/topics/declared"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
@@ -429,7 +428,6 @@ func (r *restore) printCommandsForOldDatabase(replacement *v1alpha1.DatabaseRepl
 
 		fmt.Fprintf(r.Streams.Out, "  query the old one  %s\n",
 			r.Command("sql", append(serverArgs, "-d", replacement.KeptAs)...))
-		fmt.Fprintf(r.Streams.Out, "  drop the old one   %s\n",
-			r.Command("sql", append(serverArgs, "-Q", tsql.DropManually(replacement.KeptAs))...))
+		fmt.Fprintf(r.Streams.Out, "  drop the old one   %s\n", r.Command("database drop", r.Name, replacement.KeptAs))
 	}
 }

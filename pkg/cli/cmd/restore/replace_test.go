@@ -50,7 +50,7 @@ func TestReplace_NeedsTheNameOfTheDatabase(t *testing.T) {
 	w.run(exit.Usage, args+" --new-name x")
 	w.wrote(0)
 	w.run(exit.OK, args+" --confirm=orders", "replaced database orders",
-		"--replica demo-1 -Q 'DROP DATABASE [orders_before_1]'")
+		"--replica demo-1 -d orders_before_1", "database drop demo orders_before_1")
 
 	d := w.object("orders")
 	want := v1alpha1.ReplaceRequest{

@@ -2,6 +2,7 @@ package status
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -34,6 +35,29 @@ func healthySummary() *backup.Summary {
 	}
 }
 
+// healthyDatabases is what goes with healthySummary.
+func healthyDatabases() (databases []backup.Restorable) {
+	for _, name := range []string{"audit", "crm", "hr", "orders"} {
+		databases = append(databases, backup.Restorable{
+			Database:   name,
+			From:       before(30 * day),
+			Until:      before(time.Minute),
+			LiveLog:    true,
+			SavedUntil: before(12 * time.Second),
+		})
+	}
+
+	return databases
+}
+
+// withDatabases returns a change that replaces the last of the primary's databases with others.
+func withDatabases(others ...backup.Restorable) func(*status.Input) {
+	return func(in *status.Input) {
+		databases := in.Reports["sales-0"].Restorable
+		copy(databases[len(databases)-len(others):], others)
+	}
+}
+
 func withRefusedKey(s *backup.Summary) *backup.Summary {
 	s.Until = before(57 * time.Minute)
 	s.NextTry = now.Add(20 * time.Second)
@@ -62,6 +86,7 @@ func backedUp() status.Input {
 		r.Backups = &backup.Summary{Mode: backup.ModeManaged, Known: true}
 		if r.Holder {
 			r.Backups = healthySummary()
+			r.Restorable = healthyDatabases()
 		}
 
 		in.Reports[name] = r
@@ -108,9 +133,62 @@ func TestBackups_Screens(t *testing.T) {
 			change: func(in *status.Input) { in.RecoveryKeySaved = new(false) },
 		},
 		{
-			name:   "the store refuses the key",
-			state:  status.BackupsFailing,
-			change: func(in *status.Input) { withRefusedKey(primarySummary(in)) },
+			name:  "the store refuses the key",
+			state: status.BackupsFailing,
+			change: func(in *status.Input) {
+				withRefusedKey(primarySummary(in))
+
+				stalled := before(57 * time.Minute)
+				withDatabases(backup.Restorable{Database: "orders", From: before(30 * day), Until: stalled, SavedUntil: stalled})(in)
+			},
+		},
+		{
+			name:  "the store has just begun to refuse the key",
+			state: status.BackupsFailing,
+			change: func(in *status.Input) {
+				problem := &withRefusedKey(primarySummary(in)).Problems[0]
+				problem.Severity, problem.Database = backup.SeverityNote, ""
+			},
+		},
+		{
+			name:  "a young database, and one with a hole",
+			state: status.BackupsHealthy,
+			change: withDatabases(
+				backup.Restorable{Database: "scratch", Created: before(time.Hour), From: before(time.Hour), Until: now, SavedUntil: now},
+				backup.Restorable{Database: "orders", From: before(2 * day), Until: now, SavedUntil: now},
+			),
+		},
+		{
+			name:  "offline, SIMPLE and excluded",
+			state: status.BackupsHealthy,
+			change: withDatabases(
+				backup.Restorable{Database: "crm", State: "OFFLINE", From: before(30 * day), Until: before(day), SavedUntil: before(day)},
+				backup.Restorable{Database: "hr", Limit: backup.LimitNoLogBackups, Until: before(time.Hour), SavedUntil: before(time.Hour)},
+				backup.Restorable{Database: "orders", Limit: backup.LimitExcluded},
+			),
+		},
+		{
+			name:   "all are excluded",
+			state:  status.BackupsHealthy,
+			change: withDatabases(slices.Repeat([]backup.Restorable{{Database: "cache", Limit: backup.LimitExcluded}}, 4)...),
+		},
+		{
+			name:  "the local clock is behind",
+			state: status.BackupsHealthy,
+			change: func(in *status.Input) {
+				report := in.Reports["sales-0"]
+				report.Now = now.Add(3 * time.Minute)
+				in.Reports["sales-0"] = report
+			},
+		},
+		{
+			name:  "a pod of release 0.8.0",
+			state: status.BackupsHealthy,
+			change: func(in *status.Input) {
+				report := in.Reports["sales-0"]
+				report.Restorable = nil
+				in.Reports["sales-0"] = report
+			},
 		},
 		{
 			name:  "many databases fail for one cause",
@@ -138,8 +216,12 @@ func TestBackups_Screens(t *testing.T) {
 			name:  "a secondary has a database of its own",
 			state: status.BackupsHealthy,
 			change: func(in *status.Input) {
-				s := in.Reports["sales-1"].Backups
-				s.Databases, s.From, s.Until = 1, before(3*day), before(4*time.Minute)
+				report, saved := in.Reports["sales-1"], before(4*time.Minute)
+				report.Backups.Databases = 1
+				report.Restorable = []backup.Restorable{
+					{Database: "tools", Replica: "sales-1", From: before(3 * day), Until: saved, SavedUntil: saved},
+				}
+				in.Reports["sales-1"] = report
 			},
 		},
 		{
@@ -154,12 +236,16 @@ func TestBackups_Screens(t *testing.T) {
 					Waiting:   4,
 					Running:   &backup.Progress{Database: "orders", Step: "full backup", Percent: 42},
 				}
+				withDatabases(slices.Repeat([]backup.Restorable{{Database: "new", Limit: backup.LimitNoFullBackup}}, 4)...)(in)
 			},
 		},
 		{
-			name:   "a new database",
-			state:  status.BackupsWaiting,
-			change: func(in *status.Input) { primarySummary(in).Waiting = 1 },
+			name:  "a new database",
+			state: status.BackupsWaiting,
+			change: func(in *status.Input) {
+				primarySummary(in).Waiting = 1
+				withDatabases(backup.Restorable{Database: "new", Limit: backup.LimitNoFullBackup})(in)
+			},
 		},
 		{
 			name:  "a note",
@@ -300,8 +386,9 @@ func TestBackups_AWindowOfTodayBeginsAtItsFirstSecond(t *testing.T) {
 	t.Parallel()
 
 	in := backedUp()
-	primarySummary(&in).From = before(30500 * time.Millisecond)
-	if got := backupsText(in); !strings.Contains(got, "restorable from 2026-08-22T08:15:05Z to 2026-08-22T08:15:23Z") {
+	in.Reports["sales-0"].Restorable[0].From = before(30500 * time.Millisecond)
+
+	if got := backupsText(in); !strings.Contains(got, "restorable from 2026-08-22T08:15:05Z (31s ago) for audit") {
 		t.Error(got)
 	}
 }

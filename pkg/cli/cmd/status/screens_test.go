@@ -17,6 +17,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/kube/cluster"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/state/status"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/terminal/cmdline"
@@ -907,6 +908,14 @@ func instances() map[string]status.InstanceInput {
 		Version: "1.4.0",
 		Server:  "running",
 		Backups: withRefusedKey(healthySummary()),
+		Restorable: []backup.Restorable{
+			{
+				Database:   "orders",
+				From:       before(30 * day),
+				Until:      before(57 * time.Minute),
+				SavedUntil: before(57 * time.Minute),
+			},
+		},
 	}
 
 	return map[string]status.InstanceInput{

@@ -34,6 +34,7 @@ func TestStatus_NamesTheCauseOfASilentInstanceOnce(t *testing.T) {
 			report := state.Reports["one-0"]
 			report.Problem = timeout
 			report.Backups = healthySummary()
+			report.Restorable = healthyDatabases()
 			report.Backups.Problems = []backup.Problem{
 				{Severity: severity, Reason: backup.ReasonSurveyFailed, Message: timeout, Since: now},
 			}

@@ -9,6 +9,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/rules"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/state/status"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/terminal/iostreams"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/terminal/ui"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/topics/backups"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/server/diagnosis"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
@@ -66,11 +67,8 @@ func (t *textPrinter) backupRows(state status.Backups, serverName string) []stri
 		return rows
 	}
 
-	switch {
-	case state.Store == "": // the store is not known
-	case t.options.isWide():
-		rows[0] += " · in " + state.Store
-	default:
+	rows = append(rows, backups.Exceptions(state, t.options.Now)...)
+	if state.Store != "" {
 		rows = append(rows, "in "+state.Store)
 	}
 
@@ -103,6 +101,21 @@ func (t *textPrinter) backupRows(state status.Backups, serverName string) []stri
 	return rows
 }
 
+// printRestorable prints the possible loss and the restorable time of each database, for -v.
+func (t *textPrinter) printRestorable(state status.Backups) {
+	if len(state.Restorable) == 0 {
+		return
+	}
+
+	table := ui.Table{Header: []string{"DATABASE", "POSSIBLE LOSS", "RESTORABLE"}}
+	for _, database := range state.Restorable {
+		table.Rows = append(table.Rows, backups.RestorableRow(database, state, t.options.Now))
+	}
+
+	t.startSection("Backups by database")
+	t.buffer.WriteString(table.String())
+}
+
 func describeSpool(state status.Backups) string {
 	return fmt.Sprintf("not in the store yet: %s (%s)",
 		humanize.Count(state.SpoolFiles, "backup"), humanize.Size(state.SpoolBytes))
@@ -118,7 +131,10 @@ func (t *textPrinter) printCostOfFailingBackups(state status.Backups, found diag
 	}
 
 	t.startSection("Backups")
-	t.printWithHangingIndent("  ", len("  "), reach)
+
+	for _, line := range append([]string{reach}, backups.Exceptions(state, t.options.Now)...) {
+		t.printWithHangingIndent("  ", len("  "), line)
+	}
 
 	if state.SpoolFiles > 0 {
 		t.printLine("  %s", describeSpool(state))

@@ -37,6 +37,7 @@ func (t *textPrinter) printInstance(doc status.InstanceDocument) {
 	}
 
 	if t.options.Verbose > 0 {
+		t.printRestorable(doc.Backups)
 		t.printTLSCertificates(doc.Certificates)
 	}
 

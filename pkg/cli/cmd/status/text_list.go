@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/state/status"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/terminal/cmdline"
@@ -14,8 +15,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/topics/backups"
 )
 
-// runList shows all groups and instances, worst first. It reads only the resources, and whether an
-// operator is running.
+// runList shows all groups and instances, worst first. It asks the instance managers only for the possible loss.
 func (o *Options) runList(ctx context.Context, collector *status.Collector) error {
 	collector.Client = o.Selection.Labels.Filter(collector.Client)
 
@@ -25,10 +25,13 @@ func (o *Options) runList(ctx context.Context, collector *status.Collector) erro
 			return nil, err
 		}
 
+		collector.AddPossibleLoss(ctx, &doc)
+
 		return &listScreen{
 			options:       o,
 			doc:           doc,
 			self:          collector.Self,
+			now:           o.Factory.Clock().Now(),
 			namespaceText: collector.DescribeNamespaces(o.Selection.AllNamespaces),
 		}, nil
 	})
@@ -40,6 +43,7 @@ type listScreen struct {
 	doc           status.ListDocument
 	namespaceText string
 	self          cmdline.Program
+	now           time.Time
 }
 
 // writeText prints the table. Read errors, and the message for an empty list, go to standard error.
@@ -56,8 +60,10 @@ func (l *listScreen) writeText(w io.Writer) error {
 		return nil
 	}
 
+	isWide := l.options.Output.Format() == "wide"
+
 	width := streams.Width
-	if l.options.Output.Format() == "wide" {
+	if isWide {
 		width = 0 // no limit
 	}
 
@@ -69,7 +75,20 @@ func (l *listScreen) writeText(w io.Writer) error {
 		},
 	}
 	table := ui.Table{
-		Header: []string{" ", "NAME", "TYPE", "PHASE", "PRIMARY", "READY", "SAFE", "REASON"},
+		Header: []string{
+			" ",
+			"NAME",
+			"TYPE",
+			"PHASE",
+			"PRIMARY",
+			"READY",
+			"SAFE",
+			"POSSIBLE LOSS",
+			"FULLEST",
+			"BUILD",
+			"EDITION",
+			"REASON",
+		},
 		Paint: func(column, cell string, row int) string {
 			switch column {
 			case " ", "PHASE":
@@ -81,30 +100,46 @@ func (l *listScreen) writeText(w io.Writer) error {
 		},
 	}
 	for _, item := range l.doc.Items {
-		mark, _ := levelStyle(item.Verdict.Level)
-		safe := "-"
-		if item.PartialTakeover != "" {
-			safe = "0"
-		} else if item.Type == "AG" {
-			safe = fmt.Sprint(item.SafeTargets)
-		}
-
-		table.Rows = append(table.Rows, []string{
-			streams.Plain(mark),
-			item.Namespace + "/" + item.Name,
-			item.Type,
-			item.Verdict.Phase,
-			cmp.Or(item.Primary, "-"),
-			item.Ready,
-			safe,
-			cmp.Or(listReason(item), "-"),
-		})
+		table.Rows = append(table.Rows, l.cellsOf(item))
 	}
 
+	table = table.Keep(func(column string) bool { return isWide || (column != "BUILD" && column != "EDITION") })
 	text := streams.Plain(table.WithLastColumnBelow(width))
 	_, err := io.WriteString(w, iostreams.Wrap(text, width, l.self.TrailingFlags()))
 
 	return err
+}
+
+// cellsOf returns a row of the wide table.
+func (l *listScreen) cellsOf(item status.ListRow) []string {
+	mark, _ := levelStyle(item.Verdict.Level)
+
+	safe := "-"
+	if item.PartialTakeover != "" {
+		safe = "0"
+	} else if item.Type == "AG" {
+		safe = fmt.Sprint(item.SafeTargets)
+	}
+
+	fullest := "?"
+	if volume := item.FullestVolume; volume != nil {
+		fullest = fmt.Sprintf("%s %d%%", volume.Name, volume.UsedPercent)
+	}
+
+	return []string{
+		l.options.Streams.Plain(mark),
+		item.Namespace + "/" + item.Name,
+		item.Type,
+		item.Verdict.Phase,
+		cmp.Or(item.Primary, "-"),
+		item.Ready,
+		safe,
+		backups.ShortLoss(item.Backups, l.now),
+		fullest,
+		cmp.Or(item.Version, "?"),
+		cmp.Or(string(item.Edition), "?"),
+		cmp.Or(listReason(item), "-"),
+	}
 }
 
 // listReason returns the column REASON of a row: the verdict, or else the description of the phase.

@@ -35,6 +35,7 @@ func (t *textPrinter) printVerboseSections() {
 		return
 	}
 
+	t.printRestorable(doc.Backups)
 	t.printEndpointCertificates()
 	t.printTLSCertificates(doc.Certificates)
 

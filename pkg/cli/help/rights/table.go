@@ -93,7 +93,11 @@ func needsByVerb() map[string]Need {
 			Level: View,
 			Rules: []Rule{
 				readGroup("list"),
-				optional(readInstance("list")),
+				optional(readGroup("get")),
+				optional(readInstance("get", "list")),
+				optional(rule("ask the instance managers for the possible loss", "", "pods/proxy", InNamespace, "get")),
+				proxyFallbackRule(),
+				atLevel(Data, webSocketRule()),
 				optional(rule("show the problems of databases", v1alpha1.Group, databases, InNamespace, "list")),
 				statusNoticeRule(), leaseAgesRule(),
 				optional(rule("show the problems of logins", v1alpha1.Group, logins, InNamespace, "list")),

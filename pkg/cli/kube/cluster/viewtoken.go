@@ -51,6 +51,13 @@ func (m *Managers) withViewToken(fetch fetcher) fetcher {
 	}
 }
 
+// UseViewToken spares the first request to each of some pods, for a caller that has read their resource.
+func (m *Managers) UseViewToken(namespace string, pods []string, token string) {
+	for _, pod := range pods {
+		m.viewTokens.Store(types.NamespacedName{Namespace: namespace, Name: pod}, token)
+	}
+}
+
 // readViewToken reads status.viewToken of the resource that a refusal names.
 func (m *Managers) readViewToken(ctx context.Context, namespace string, of tokenRefusedError) (string, error) {
 	var resource struct {

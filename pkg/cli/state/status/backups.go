@@ -38,6 +38,7 @@ type backupFacts struct {
 	reports          map[string]managerapi.Report
 	recoveryKeySaved *bool
 	self             cmdline.Program
+	now              time.Time
 }
 
 // setBackups sets the state of the group's backups.
@@ -82,6 +83,7 @@ func (p commonParts) setBackupsFrom(view server.View, in CommonInput, primary st
 		reports:          in.Reports,
 		recoveryKeySaved: in.RecoveryKeySaved,
 		self:             in.Self,
+		now:              in.Now,
 	}
 
 	p.Backups = facts.buildBackups()
@@ -99,6 +101,7 @@ func (f backupFacts) buildBackups() Backups {
 		Keep:             f.policy.KeepPolicy(),
 		RecoveryKeySaved: f.recoveryKeySaved,
 		RestoreTest:      f.restoreTest,
+		Restorable:       []backup.Restorable{},
 		Running:          []BackupProgress{},
 		Problems:         []BackupProblem{},
 		NotChecked:       []string{},
@@ -110,14 +113,17 @@ func (f backupFacts) buildBackups() Backups {
 	for _, replica := range f.dataReplicas {
 		if summary := f.relevantSummary(replica); summary != nil && string(summary.Mode) == string(backups.Mode) {
 			backups.mergeSummary(replica, summary, replica == f.primary)
+			backups.mergeRestorable(replica, f.reports[replica], summary)
 		}
 	}
 
 	switch backups.Mode {
 	case v1alpha1.BackupManaged:
 		f.recordUnconfirmed(&backups)
+		backups.setHeadline(f.now)
 	case v1alpha1.BackupExternal:
 		backups.Message = f.externalHistoryText()
+		backups.IsExternal = f.hasExternalBackups()
 	case v1alpha1.BackupDiscardLog: // no backups are taken, so there is nothing to describe
 	}
 
@@ -145,8 +151,7 @@ func (f backupFacts) relevantSummary(replica string) *backup.Summary {
 	})
 }
 
-// mergeSummary adds the backup summary of one instance manager to the totals. From and Until bound the time to which
-// all databases can be restored, so that span shrinks to what every summary covers.
+// mergeSummary adds the backup summary of one instance manager to the totals.
 func (b *Backups) mergeSummary(replica string, summary *backup.Summary, isPrimary bool) {
 	if isPrimary {
 		b.Store = summary.Store
@@ -159,11 +164,6 @@ func (b *Backups) mergeSummary(replica string, summary *backup.Summary, isPrimar
 	b.SpoolBytes += summary.SpoolBytes
 	b.MoreProblems += summary.MoreProblems
 
-	if b.From == nil || summary.From.After(*b.From) {
-		b.From = humanize.Instant(summary.From)
-	}
-
-	b.Until = earlierTime(b.Until, summary.Until)
 	b.LastFull = earlierTime(b.LastFull, summary.LastFull)
 	b.NextTry = earlierTime(b.NextTry, summary.NextTry)
 
@@ -246,11 +246,7 @@ func (f backupFacts) recordUnconfirmed(backups *Backups) {
 		}
 	}
 
-	// If the primary has not confirmed, or a database still waits for its first full backup, there is no known time to
-	// which all databases can be restored.
 	if backups.Message != "" || backups.Waiting > 0 {
-		backups.From = nil
-		backups.Until = nil
 		backups.LastFull = nil
 	}
 }
@@ -268,6 +264,13 @@ func (f backupFacts) externalHistoryText() string {
 	default:
 		return condition.Message
 	}
+}
+
+// hasExternalBackups reports whether SQL Server's history shows recent backups. While that is unknown, it reports
+// whether the spec leaves them to other software.
+func (f backupFacts) hasExternalBackups() bool {
+	return meta.IsStatusConditionTrue(f.conditions, v1alpha1.ConditionDatabasesBackedUp) ||
+		(f.policy != nil && !meta.IsStatusConditionFalse(f.conditions, v1alpha1.ConditionDatabasesBackedUp))
 }
 
 // conditionReasons has the reason of the condition BackupsHealthy for each severity, the worst first.
@@ -352,7 +355,7 @@ func (p BackupProblem) Serious() bool { return p.Severity != backup.SeverityNote
 // overallState reduces the problems, the mode and the progress of the backups to one state.
 func (b Backups) overallState() BackupState {
 	switch {
-	case slices.ContainsFunc(b.Problems, BackupProblem.Serious):
+	case slices.ContainsFunc(b.Problems, BackupProblem.Serious), slices.ContainsFunc(b.Problems, b.IsFailure):
 		return BackupsFailing
 	case b.Mode != v1alpha1.BackupManaged:
 		return BackupsNotManaged
@@ -451,6 +454,8 @@ func (b Backups) outlook(failures []BackupProblem, now time.Time) string {
 func (b Backups) withoutVolatile() Backups {
 	b.From = nil
 	b.Until = nil
+	b.PossibleLossSeconds = nil
+	b.Restorable = withoutTimes(b.Restorable)
 	b.NextTry = nil
 	b.SpoolFiles = 0
 	b.SpoolBytes = 0

@@ -17,7 +17,7 @@ const (
 	BackupsHealthy BackupState = "Healthy"
 	// BackupsWaiting means that a database has no first full backup in the store yet.
 	BackupsWaiting BackupState = "Waiting"
-	// BackupsFailing means that there is a problem that is more than a note.
+	// BackupsFailing means that there is a problem that is more than a note, or a failure that is still tolerated.
 	BackupsFailing BackupState = "Failing"
 	// BackupsUnknown means that no instance manager has confirmed the backups.
 	BackupsUnknown BackupState = "Unknown"
@@ -37,10 +37,15 @@ type Backups struct {
 	// Databases counts those that are backed up, and Waiting those of them without a first full backup.
 	Databases int `json:"databases"`
 	Waiting   int `json:"waiting"`
-	// From and Until bound the time to which all databases with log backups can be restored.
-	From     *time.Time `json:"restorableFrom"`
-	Until    *time.Time `json:"restorableUntil"`
-	LastFull *time.Time `json:"lastFull"`
+	// PossibleLossSeconds is the longest time whose commits the store may lack of any database that gets backups. It is
+	// null if that is unknown, or if one cannot be restored at all.
+	PossibleLossSeconds *int64 `json:"possibleLossSeconds"`
+	// From and Until bound the time to which the databases with log backups can be restored, as far as they existed.
+	From  *time.Time `json:"restorableFrom"`
+	Until *time.Time `json:"restorableUntil"`
+	// Restorable has each user database, also those without backups.
+	Restorable []backup.Restorable `json:"byDatabase"`
+	LastFull   *time.Time          `json:"lastFull"`
 	// Keep is spec.backup.keep. It is absent if that keeps nothing.
 	Keep backup.Keep `json:"keep,omitzero"`
 	// SpoolFiles and SpoolBytes count the backups on the servers' volumes that are not in the store yet.
@@ -57,6 +62,11 @@ type Backups struct {
 	RecoveryKeySaved *bool `json:"recoveryKeySaved"`
 	// RestoreTest is status.restoreTest of the resource. It is null until restore tests are scheduled or requested.
 	RestoreTest *v1alpha1.RestoreTestStatus `json:"restoreTest"`
+
+	// IsExternal is true if other software is known or declared to take the backups.
+	IsExternal bool `json:"-"`
+	// serverNow is the latest time that the clock of an instance manager has shown.
+	serverNow time.Time
 }
 
 // BackupProgress is a full or differential backup in progress.

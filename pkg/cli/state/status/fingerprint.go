@@ -103,8 +103,15 @@ func (d *Document) clearQueuesAndLag() {
 	}
 }
 
-// Fingerprint returns a text that changes whenever the list does.
-func (d ListDocument) Fingerprint() string { return asJSON(d) }
+// Fingerprint returns a text that changes whenever the list does, except for the possible loss.
+func (d ListDocument) Fingerprint() string {
+	d.Items = slices.Clone(d.Items)
+	for i := range d.Items {
+		d.Items[i].PossibleLossSeconds = nil
+	}
+
+	return asJSON(d)
+}
 
 // withoutVolatile returns a copy without the ages, which grow all the time, so that a watch does not take them for a
 // new state. It returns nil for nil.

@@ -15,6 +15,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/terminal/cmdline"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/terminal/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/reasons"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/server/diagnosis"
 )
 
@@ -46,11 +47,44 @@ type ListRow struct {
 	BackupsFailing bool `json:"backupsFailing"`
 	// Problems has the reasons of the other problems.
 	Problems []string `json:"problems"`
+	// PossibleLossSeconds is as in [Backups]. Only [Collector.AddPossibleLoss] sets it.
+	PossibleLossSeconds *int64 `json:"possibleLossSeconds"`
+	// FullestVolume is null until a volume has been measured.
+	FullestVolume *VolumeUse `json:"fullestVolume"`
+	// Version is the build of SQL Server, and Edition that of the spec.
+	Version string           `json:"version"`
+	Edition v1alpha1.Edition `json:"edition"`
 
 	// Verdict is what people see. It is not part of the document.
 	Verdict Verdict `json:"-"`
 	// PartialTakeover says which databases the SafeTargets would leave behind, or is "".
-	PartialTakeover string `json:"-"`
+	PartialTakeover string  `json:"-"`
+	Backups         Backups `json:"-"`
+
+	view server.View
+}
+
+// VolumeUse says how full one volume is.
+type VolumeUse struct {
+	Replica     string              `json:"replica"`
+	Name        v1alpha1.VolumeKind `json:"name"`
+	UsedPercent int                 `json:"usedPercent"`
+}
+
+// View returns the group or instance of the row.
+func (r ListRow) View() server.View { return r.view }
+
+// findFullestVolume returns the fullest volume of all replicas, or nil if none has been measured.
+func findFullestVolume(view server.View) (fullest *VolumeUse) {
+	for _, replica := range view.ReplicaNames() {
+		for _, volume := range view.VolumesOf(replica) {
+			if used := volume.UsedPercent; used != nil && (fullest == nil || int(*used) > fullest.UsedPercent) {
+				fullest = &VolumeUse{Replica: replica, Name: volume.Name, UsedPercent: int(*used)}
+			}
+		}
+	}
+
+	return fullest
 }
 
 // reasonsExceptBackups returns the reasons of the root causes, except those of the backups, which a row reports
@@ -166,7 +200,7 @@ func (c *Collector) buildListRows(
 		group := &groups[i]
 		lease := related.listedLeases[group.UID]
 		d := Build(Input{CommonInput: inputFor(group), Group: group, LeaseAge: lease.age, LeaseHolder: lease.holder})
-		rows = append(rows, d.listRow())
+		rows = append(rows, d.listRow(group))
 	}
 
 	for i := range instances {
@@ -176,15 +210,16 @@ func (c *Collector) buildListRows(
 		}
 
 		d := BuildInstance(InstanceInput{CommonInput: inputFor(instance), Instance: instance})
-		rows = append(rows, d.listRow())
+		rows = append(rows, d.listRow(instance))
 	}
 
 	return rows
 }
 
 // listRow returns the row of the group in a list.
-func (d *Document) listRow() ListRow {
-	row := d.common().newListRow()
+func (d *Document) listRow(group *v1alpha1.SQLServerAvailabilityGroup) ListRow {
+	row := d.common().newListRow(server.Of(group))
+	row.Version = group.Status.Version
 	row.Type = "AG"
 	row.Primary = d.Primary
 	row.Ready = formatFraction(d.ReadyReplicas, len(d.Replicas))
@@ -199,7 +234,7 @@ func (d *Document) listRow() ListRow {
 }
 
 // listRow returns the row of the instance in a list. A list reads no pods, so readiness follows from the phase.
-func (d *InstanceDocument) listRow() ListRow {
+func (d *InstanceDocument) listRow(instance *v1alpha1.SQLServerInstance) ListRow {
 	ready := "0/1"
 	switch {
 	case v1alpha1.Phase(d.Phase) == v1alpha1.PhaseRunning:
@@ -208,7 +243,8 @@ func (d *InstanceDocument) listRow() ListRow {
 		ready = "?/1"
 	}
 
-	row := d.common().newListRow()
+	row := d.common().newListRow(server.Of(instance))
+	row.Version = instance.Status.Version
 	row.Type = "instance"
 	row.Ready = ready
 	row.Writable = d.Writable
@@ -217,7 +253,10 @@ func (d *InstanceDocument) listRow() ListRow {
 }
 
 // newListRow returns a row of a list with the columns that are the same for a group and an instance.
-func (p commonParts) newListRow() ListRow {
+func (p commonParts) newListRow(view server.View) ListRow {
+	// A failure that is still tolerated is a finding, but leaves the condition true.
+	isOfBackups := func(cause diagnosis.Cause) bool { return cause.Findings[0].Topic == diagnosis.TopicBackups }
+
 	return ListRow{
 		Namespace:      p.Namespace,
 		Name:           p.Name,
@@ -225,7 +264,11 @@ func (p commonParts) newListRow() ListRow {
 		Level:          p.Level,
 		Reason:         p.Reason,
 		ExitCode:       p.ExitCode,
-		BackupsFailing: p.Backups.State == BackupsFailing,
+		BackupsFailing: p.Backups.State == BackupsFailing || slices.ContainsFunc(p.Diagnosis.Causes, isOfBackups),
+		FullestVolume:  findFullestVolume(view),
+		Edition:        view.ServerSpec().Edition,
+		Backups:        p.Backups,
+		view:           view,
 		Problems:       reasonsExceptBackups(p.Diagnosis.Causes),
 		Verdict:        p.verdict(),
 	}

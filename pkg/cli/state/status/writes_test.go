@@ -21,7 +21,7 @@ func TestListRow_CallsAnInstanceWritableOnlyIfItTakesWrites(t *testing.T) {
 
 	for phase, want := range map[v1alpha1.Phase]bool{v1alpha1.PhaseRunning: true, v1alpha1.PhaseStandby: false} {
 		doc := buildInstanceFixture(InstanceInput{Instance: instanceInPhase(phase)})
-		if got := doc.listRow().Writable; got != want {
+		if got := doc.listRow(instanceInPhase(phase)).Writable; got != want {
 			t.Errorf("%s: writable is %t", phase, got)
 		}
 	}

@@ -9,15 +9,14 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// OnlyNamed describes a database for which [WithoutNamedMoments] leaves no window.
-const OnlyNamed = "restorable only from named backups"
-
 // maxRoundLength is how far apart two full backups can end and still count as one round of the schedule.
 const maxRoundLength = 6 * time.Hour
 
 // Shown is what a time line shows of a database.
 type Shown struct {
-	Windows []backup.Window
+	backup.DatabaseTimeline
+	// HasOnlyNamed is true if all windows were left out, because they are those of named backups.
+	HasOnlyNamed bool
 	// Gaps lie between a named backup that is left out and the oldest log backups, if the retention may reach back
 	// that far. Nothing tells whether their log backups have expired or are lost.
 	Gaps []backup.Window
@@ -29,7 +28,10 @@ type Shown struct {
 func WithoutNamedMoments(listing backup.Listing, database backup.DatabaseTimeline, retention Retention) Shown {
 	namedMoments := findNamedMoments(listing, database)
 
-	var shown Shown
+	database.Windows = withoutMomentsInLiveLog(database.Windows)
+	shown := Shown{DatabaseTimeline: database}
+	shown.Windows = nil
+
 	var hasShownBackup, hasShownSpan bool
 	for i, window := range database.Windows {
 		if window.Abandoned {
@@ -44,7 +46,7 @@ func WithoutNamedMoments(listing backup.Listing, database backup.DatabaseTimelin
 			holesAfter = Holes(database.Windows[i:i+next+2], database.LastLog)
 		}
 
-		isNamed := isSingleMoment(window) && slices.ContainsFunc(namedMoments, window.From.Equal)
+		isNamed := isSingleMoment(window) && !window.LiveLog && slices.ContainsFunc(namedMoments, window.From.Equal)
 		reachesRetention := endsAfter(append([]backup.Window{window}, holesAfter...), retention.Start)
 		// Retention deletes the oldest first, so a backup that follows an ordinary one may well be within it.
 		mayBeRetained := hasShownSpan || (hasShownBackup && retention.MayStartEarlier)
@@ -60,6 +62,8 @@ func WithoutNamedMoments(listing backup.Listing, database backup.DatabaseTimelin
 			shown.Gaps = append(shown.Gaps, holesAfter...)
 		}
 	}
+
+	shown.HasOnlyNamed = len(shown.Windows) == 0 && len(database.Windows) > 0
 
 	return shown
 }
@@ -124,13 +128,16 @@ func isOwnMoment(named backup.Named, moment time.Time) bool {
 	return moment.Equal(named.Taken)
 }
 
-// GapLines returns a line for each of the gaps of a [Shown].
-func GapLines(gaps []backup.Window, zone *time.Location) []string {
-	var lines []string
-	for _, gap := range gaps {
-		lines = append(lines, fmt.Sprintf("no logs     %s to %s (expired or lost)",
-			humanize.Stamp(gap.From, zone), humanize.Stamp(gap.Until, zone)))
+// Lines returns a line for each gap, window and hole, oldest first.
+func (s Shown) Lines(now time.Time) (lines []string) {
+	if s.HasOnlyNamed {
+		return []string{"restorable only from named backups"}
 	}
 
-	return lines
+	for _, gap := range s.Gaps {
+		lines = append(lines, fmt.Sprintf("no logs     %s to %s (expired or lost)",
+			humanize.Stamp(gap.From, now.Location()), humanize.Stamp(gap.Until, now.Location())))
+	}
+
+	return append(lines, Texts(WindowLines(s.Windows, s.LastLog, now))...)
 }

@@ -38,75 +38,78 @@ func TestWithoutNamedMoments(t *testing.T) {
 	month := backups.Retention{Start: daysAgo(30)}
 	unknown := backups.UnknownRetention(midnight)
 
+	type shown struct{ Windows, Gaps windows }
+
 	for name, c := range map[string]struct {
 		windows   windows
 		recreated backup.DatabaseTimeline
 		named     []backup.Named
 		retention backups.Retention
-		want      backups.Shown
+		want      shown
 	}{
 		"expired logs leave no hole, even after a damaged backup": {
 			windows:   windows{momentAt(90), momentAt(60), between(31, 0)},
 			named:     []backup.Named{namedAt(90, "a file of stock is missing"), namedAt(60, "")},
 			retention: month,
-			want:      backups.Shown{Windows: windows{between(31, 0)}},
+			want:      shown{Windows: windows{between(31, 0)}},
 		},
 		"a hole within the retention stays": {
 			windows:   windows{momentAt(9), between(2, 0)},
 			named:     []backup.Named{namedAt(9, "")},
 			retention: month,
-			want:      backups.Shown{Windows: windows{momentAt(9), between(2, 0)}},
+			want:      shown{Windows: windows{momentAt(9), between(2, 0)}},
 		},
 		"a hole that reaches into the retention stays": {
 			windows:   windows{momentAt(60), momentAt(33), between(26, 0)},
 			named:     []backup.Named{namedAt(60, ""), namedAt(33, "")},
 			retention: month,
-			want:      backups.Shown{Windows: windows{momentAt(33), between(26, 0)}},
+			want:      shown{Windows: windows{momentAt(33), between(26, 0)}},
 		},
 		"an unknown retention leaves a gap": {
 			windows:   windows{momentAt(40), momentAt(9), between(2, 0)},
 			named:     []backup.Named{namedAt(40, ""), namedAt(9, "")},
 			retention: unknown,
-			want:      backups.Shown{Windows: windows{between(2, 0)}, Gaps: windows{between(9, 2)}},
+			want:      shown{Windows: windows{between(2, 0)}, Gaps: windows{between(9, 2)}},
 		},
 		"an unknown retention includes what follows an ordinary backup": {
 			windows:   windows{momentAt(9), momentAt(8), momentAt(7)},
 			named:     []backup.Named{namedAt(8, "")},
 			retention: unknown,
-			want:      backups.Shown{Windows: windows{momentAt(9), momentAt(8), momentAt(7)}},
+			want:      shown{Windows: windows{momentAt(9), momentAt(8), momentAt(7)}},
 		},
 		"the newest backup stays, however old": {
 			windows:   windows{momentAt(41), momentAt(40)},
 			named:     []backup.Named{namedAt(40, "")},
 			retention: month,
-			want:      backups.Shown{Windows: windows{momentAt(41), momentAt(40)}},
+			want:      shown{Windows: windows{momentAt(41), momentAt(40)}},
 		},
 		"a lost named backup hides no other": {
 			windows:   windows{momentAt(41)},
 			named:     []backup.Named{namedAt(40, "a file is missing")},
 			retention: month,
-			want:      backups.Shown{Windows: windows{momentAt(41)}},
+			want:      shown{Windows: windows{momentAt(41)}},
 		},
 		"a backup of a recreated database hides no other": {
 			windows:   windows{momentAt(41)},
 			recreated: backup.DatabaseTimeline{Name: "orders", Windows: windows{between(40, 0)}},
 			named:     []backup.Named{namedAt(35, "")},
 			retention: month,
-			want:      backups.Shown{Windows: windows{momentAt(41)}},
+			want:      shown{Windows: windows{momentAt(41)}},
 		},
 		"an unlisted named backup hides no other": {
 			windows:   windows{momentAt(41)},
 			recreated: backup.DatabaseTimeline{Name: "orders", ListedFrom: daysAgo(5), Windows: windows{between(5, 0)}},
 			named:     []backup.Named{namedAt(35, "")},
 			retention: month,
-			want:      backups.Shown{Windows: windows{momentAt(41)}},
+			want:      shown{Windows: windows{momentAt(41)}},
 		},
 	} {
 		orders := backup.DatabaseTimeline{Name: "orders", Windows: c.windows}
 		listing := backup.Listing{Named: c.named}
 		listing.Databases = []backup.DatabaseTimeline{orders, c.recreated}
 
-		if diff := cmp.Diff(c.want, backups.WithoutNamedMoments(listing, orders, c.retention)); diff != "" {
+		got := backups.WithoutNamedMoments(listing, orders, c.retention)
+		if diff := cmp.Diff(c.want, shown{Windows: got.Windows, Gaps: got.Gaps}); diff != "" {
 			t.Errorf("%s: %s", name, diff)
 		}
 	}

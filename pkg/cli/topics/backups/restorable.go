@@ -1,17 +1,27 @@
 package backups
 
 import (
+	"cmp"
 	"fmt"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/state/status"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// Restorable returns one line that says to which times a server's databases can be restored, or why they cannot be. It
-// returns "" if another tool takes the backups and nothing is known about them.
+// maxNames is how many databases a line names before it counts them.
+const maxNames = 3
+
+// Restorable returns one line that says how much would be lost if the cluster were gone now, and how far back a restore
+// can go. It returns "" if another tool takes the backups and nothing is known about them.
 func Restorable(state status.Backups, now time.Time) string {
+	headline := state.Headline(now)
+	waitsForFull := func(r backup.Restorable) bool { return r.Limit == backup.LimitNoFullBackup }
+
 	switch {
 	case state.Mode == v1alpha1.BackupDiscardLog:
 		return "none: the transaction log is discarded, so nothing can be restored"
@@ -21,44 +31,178 @@ func Restorable(state status.Backups, now time.Time) string {
 		return "not taken by the operator · " + state.Message
 	case state.Message != "":
 		return "unknown: " + state.Message
-	case state.Databases == 0:
-		return "there is no database to back up"
-	case state.Waiting >= state.Databases:
+	case !headline.Saved.At.IsZero():
+		return describeLoss(headline, state.Now(now)) + describeStart(headline, now)
+	case slices.ContainsFunc(headline.Unsaved, waitsForFull):
 		return "nothing can be restored yet: waiting for the first full backup"
-	case state.Waiting > 0:
-		return fmt.Sprintf("%d of %d databases cannot be restored yet: waiting for the first full backup",
-			state.Waiting, state.Databases)
-	case state.Until == nil && state.LastFull != nil:
-		return "no log backups; last full backup " + MomentAgo(*state.LastFull, now)
-	case state.Until == nil:
-		return "no restorable time is known"
-	case state.From != nil && state.From.After(*state.Until):
-		return "no moment is common to all databases yet; see backup list"
+	case len(headline.Unsaved) > 0:
+		return "nothing is known to be restorable"
+	case len(headline.LeftOut) > 0:
+		return "no database is backed up"
 	}
 
-	return describeRestorableWindow(state, now)
+	return "there is no database to back up"
 }
 
-// describeRestorableWindow says from when to when all databases can be restored. It names only the end if the start is
-// unknown, or if the window does not span a whole second. state.Until must not be nil.
-func describeRestorableWindow(state status.Backups, now time.Time) string {
-	if state.From != nil {
-		if from := RoundUp(*state.From, time.Second); from.Before(state.Until.Truncate(time.Second)) {
-			return "restorable from " + humanize.Stamp(from, now.Location()) + " to " + MomentAgo(*state.Until, now)
+// describeLoss says how much would be lost of the worst database, and names it if the others would lose less.
+func describeLoss(headline backup.Headline, now time.Time) string {
+	saved := headline.Saved
+
+	switch {
+	case len(headline.Unsaved) > 0:
+		return "possible loss: all of " + Names(headline.Unsaved) + ", " + Loss(saved.At, now) + " of the others"
+	case len(saved.Databases) > 0:
+		return fmt.Sprintf("possible loss: %s of %s, %s of the others",
+			Loss(saved.At, now), Names(saved.Databases), Loss(saved.Others, now))
+	}
+
+	return "possible loss " + Loss(saved.At, now)
+}
+
+// describeStart says how far back a restore can go, and names the databases that cannot go as far as the others. It
+// returns "" if that is unknown, or if no database has log backups.
+func describeStart(headline backup.Headline, now time.Time) string {
+	from := headline.From
+	if from.At.IsZero() {
+		return ""
+	}
+
+	text := " · restorable from " + firstMoment(from.At, headline.Until, now) + ageSuffix(from.At, now)
+	if len(from.Databases) > 0 {
+		text += " for " + Names(from.Databases) +
+			", from " + firstMoment(from.Others, headline.Until, now) + " for the others"
+	}
+
+	return text
+}
+
+// firstMoment formats the start of a restorable time. It is rounded up to a whole second, if that is restorable too.
+func firstMoment(from, until, now time.Time) string {
+	if rounded := RoundUp(from, time.Second); !rounded.After(until) {
+		from = rounded
+	}
+
+	return humanize.ExactIn(from, now.Location())
+}
+
+// Exceptions returns a line for each kind of database for which the headline does not hold.
+func Exceptions(state status.Backups, now time.Time) []string {
+	if state.Mode != v1alpha1.BackupManaged || state.Message != "" {
+		return nil
+	}
+
+	younger := state.Headline(now).Younger
+
+	var exceptions []string
+	byException := map[string][]backup.Restorable{}
+
+	for _, database := range state.Restorable {
+		exception := describeLimit(database)
+		if exception == "" && slices.Contains(younger, database) {
+			exception = "younger, restorable since the first backup"
 		}
+
+		if exception != "" && byException[exception] == nil {
+			exceptions = append(exceptions, exception)
+		}
+
+		byException[exception] = append(byException[exception], database)
 	}
 
-	return "restorable to " + LastMoment(state, now) + ageSuffix(*state.Until, now)
+	for i, exception := range exceptions {
+		exceptions[i] = exception + ": " + Names(byException[exception])
+	}
+
+	return exceptions
 }
 
-// LastMoment formats the latest restorable time, state.Until, which must not be nil. It drops the fraction of a second,
-// unless the shortened time would lie before the restorable window.
-func LastMoment(state status.Backups, now time.Time) string {
-	if state.From != nil && RoundUp(*state.From, time.Second).After(*state.Until) {
-		return humanize.ExactIn(*state.Until, now.Location())
+// describeLimit says why a database cannot be restored to every moment until now, or returns "".
+func describeLimit(database backup.Restorable) string {
+	switch database.Limit {
+	case backup.LimitExcluded:
+		return "excluded from backups"
+	case backup.LimitCopy:
+		return "copy without backups"
+	case backup.LimitNoFullBackup:
+		return "no full backup in the store"
+	case backup.LimitNoCertificate:
+		return "backups need a certificate that is missing or not saved"
+	case backup.LimitUnread:
+		return cmp.Or(database.State, "not checked yet") + ", backups unknown"
+	case backup.LimitBesideGroup:
+		return "a restore by name takes the group's database instead"
+	case backup.LimitNoLogBackups:
+		return "no log backups, restorable only to full and differential backups"
 	}
 
-	return humanize.Stamp(*state.Until, now.Location())
+	if database.State != "" {
+		return database.State + ", restorable only up to the last backup"
+	}
+
+	return ""
+}
+
+// RestorableRow returns the cells that describe one database: its name, its possible loss, and its restorable time.
+func RestorableRow(database backup.Restorable, state status.Backups, now time.Time) []string {
+	loss := "all"
+	if !database.SavedUntil.IsZero() {
+		loss = Loss(database.SavedUntil, state.Now(now))
+	}
+
+	var times string
+
+	switch window := (backup.Window{From: database.From, Until: database.Until, LiveLog: database.LiveLog}); {
+	case database.Until.IsZero():
+	case database.From.IsZero(), database.Limit == backup.LimitNoLogBackups:
+		times = "to " + humanize.ExactIn(database.Until, now.Location())
+	default:
+		times = WindowText(window, now.Location())
+	}
+
+	return []string{Names([]backup.Restorable{database}), loss, JoinClauses(times, describeLimit(database))}
+}
+
+// ShortLoss returns the possible loss of a server for a cell of a table: "4m12s", "all of orders", or "no backups".
+func ShortLoss(state status.Backups, now time.Time) string {
+	headline := state.Headline(now)
+	excluded := slices.DeleteFunc(
+		headline.LeftOut,
+		func(r backup.Restorable) bool { return r.Limit == backup.LimitCopy },
+	)
+
+	switch {
+	case state.IsExternal:
+		return "external"
+	case state.Mode != v1alpha1.BackupManaged:
+		return "no backups"
+	case state.Message != "":
+		return "?"
+	case len(headline.Unsaved) > 0:
+		return "all of " + humanize.Count(len(headline.Unsaved), "database")
+	case headline.Saved.At.IsZero() && len(excluded) > 0:
+		return "no backups"
+	case headline.Saved.At.IsZero():
+		return "-"
+	case len(excluded) > 0:
+		return fmt.Sprintf("%s, %d excluded", Loss(headline.Saved.At, state.Now(now)), len(excluded))
+	}
+
+	return Loss(headline.Saved.At, state.Now(now))
+}
+
+// Loss formats the time whose commits the store may lack. It is rounded up, so that it is never too small.
+func Loss(savedUntil, now time.Time) string { return humanize.AtMost(now.Sub(savedUntil)) }
+
+// Names names the first of some databases, and counts the others.
+func Names(databases []backup.Restorable) string {
+	var names []string
+	for _, database := range databases {
+		names = append(names, Printable(database.Label()))
+	}
+
+	slices.SortFunc(names, strings.Compare)
+
+	return humanize.Some(names, maxNames)
 }
 
 // MomentAgo formats a moment with its age: "2026-12-17T14:02:31Z (41s ago)".

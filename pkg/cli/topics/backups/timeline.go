@@ -27,7 +27,7 @@ func Holes(windows []backup.Window, lastLogEnd time.Time) []backup.Window {
 		// Otherwise the next log backup covers the gap, or the database has no log backups (SIMPLE recovery).
 		logChainBroken := !isSingleMoment(previous) && lastLogEnd.After(previous.Until)
 
-		if followsGap && (!isSingleMoment(window) || logChainBroken) {
+		if followsGap && (!isSingleMoment(window) || window.LiveLog || logChainBroken) {
 			holes = append(holes, backup.Window{From: previous.Until, Until: window.From})
 		}
 
@@ -75,12 +75,25 @@ func isSingleMoment(w backup.Window) bool { return w.From.Equal(w.Until) }
 // WindowText formats a restorable window as "FROM to UNTIL". Both ends are rounded inward to whole seconds, so that
 // each printed time can be restored. A window that shrinks to one moment is "TIME only".
 func WindowText(w backup.Window, zone *time.Location) string {
+	if w.LiveLog {
+		return humanize.Stamp(RoundUp(w.From, time.Second), zone) + " to now"
+	}
+
 	w = narrowToSeconds(w)
 	if isSingleMoment(w) {
 		return humanize.ExactIn(w.From, zone) + " only"
 	}
 
 	return humanize.ExactIn(w.From, zone) + " to " + humanize.ExactIn(w.Until, zone)
+}
+
+// withoutMomentsInLiveLog leaves out the backups that are newer than the window which the live log continues.
+func withoutMomentsInLiveLog(windows []backup.Window) []backup.Window {
+	live := slices.IndexFunc(windows, func(w backup.Window) bool { return w.LiveLog })
+
+	return slices.DeleteFunc(slices.Clone(windows), func(w backup.Window) bool {
+		return live >= 0 && isSingleMoment(w) && w.From.After(windows[live].Until) && !w.LiveLog
+	})
 }
 
 // WindowEnd formats the end of a restorable window, rounded down to a whole second if that is still inside it.
@@ -128,6 +141,7 @@ func Texts(lines []WindowLine) (texts []string) {
 // lastLog is the end of the newest log backup. Times are shown in the time zone of now.
 func WindowLines(windows []backup.Window, lastLog, now time.Time) []WindowLine {
 	zone := now.Location()
+	windows = withoutMomentsInLiveLog(windows)
 
 	var lines []WindowLine
 	newest := -1 // index of the restorable window that ends last, in windows and in lines
@@ -152,8 +166,16 @@ func WindowLines(windows []backup.Window, lastLog, now time.Time) []WindowLine {
 		return []WindowLine{{Text: "cannot be restored: the store has no full backup that can be used"}}
 	}
 
-	if newest >= 0 {
-		lines[newest].Text += " (" + humanize.Age(now.Sub(windows[newest].Until)) + " ago)"
+	switch {
+	case newest < 0:
+	case windows[newest].LiveLog:
+		end := windows[newest].Until
+		lines = append(lines, WindowLine{
+			at:   lines[newest].at,
+			Text: "            after " + MomentAgo(end, now) + " only while the server runs",
+		})
+	default:
+		lines[newest].Text += ageSuffix(windows[newest].Until, now)
 	}
 
 	for _, hole := range Holes(windows, lastLog) {
@@ -176,7 +198,9 @@ func describeHole(hole backup.Window, windows []backup.Window, zone *time.Locati
 			from = narrowToSeconds(window).Until
 		}
 
-		if window.From.Equal(hole.Until) {
+		if window.From.Equal(hole.Until) && window.LiveLog {
+			until = RoundUp(window.From, time.Second)
+		} else if window.From.Equal(hole.Until) {
 			until = narrowToSeconds(window).From
 		}
 	}
@@ -201,6 +225,8 @@ func Bar(windows []backup.Window, lastLog, from, until time.Time, width int) str
 		switch {
 		case window.Abandoned:
 		// A forced failover has lost this span, so it is not drawn.
+		case window.LiveLog:
+			paint(backup.Window{From: window.From, Until: until}, "█")
 		case isSingleMoment(window):
 			paint(window, "|")
 		default:

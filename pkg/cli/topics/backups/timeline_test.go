@@ -123,20 +123,16 @@ func TestPrintable_QuotesOnlyWhatATerminalActsOn(t *testing.T) {
 	}
 }
 
-func TestRestorable_NamesOnlyMomentsThatAllDatabasesReach(t *testing.T) {
+func TestRestorable_BeginsWithAMomentThatAllDatabasesReach(t *testing.T) {
 	t.Parallel()
 
 	const ms = time.Millisecond
 	for want, w := range map[string]backup.Window{
-		"no moment is common to all databases yet; see backup list": window(time.Minute, 0),
-		"restorable to 2026-12-17T00:00:00.078Z (1h ago)":           window(50*ms, 78*ms),
-		"restorable to 2026-12-17T00:00:01Z (1h ago)":               window(900*ms, 1100*ms),
+		"possible loss 1h · restorable from 2026-12-17T00:00:00.05Z (1h ago)": window(50*ms, 78*ms),
+		"possible loss 1h · restorable from 2026-12-17T00:00:01Z (1h ago)":    window(900*ms, 1100*ms),
 	} {
-		if got := backups.Restorable(status.Backups{
-			Databases: 2,
-			From:      &w.From,
-			Until:     &w.Until,
-		}, w.Until.Add(time.Hour)); got != want {
+		state := status.Backups{Restorable: []backup.Restorable{{From: w.From, Until: w.Until, SavedUntil: w.Until}}}
+		if got := backups.Restorable(state, w.Until.Add(time.Hour)); got != want {
 			t.Errorf("got %q, want %q", got, want)
 		}
 	}

@@ -40,6 +40,7 @@ func newRestorable(state status.Backups, now time.Time) restorable {
 		card.Details = append(card.Details, state.Message)
 	}
 
+	card.Details = append(card.Details, backups.Exceptions(state, now)...)
 	if state.Store != "" {
 		card.Details = append(card.Details, "in "+state.Store)
 	}

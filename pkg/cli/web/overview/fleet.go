@@ -12,7 +12,6 @@ import (
 	"strconv"
 	"time"
 
-	"k8s.io/apimachinery/pkg/runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/kube/cluster"
@@ -90,13 +89,13 @@ type fleetData struct {
 	Namespaces []string
 	// Bad, Warned and OK count the levels, and Unsafe the rows whose backups fail.
 	Bad, Warned, OK, Unsafe int
-	// Sampled is about the age of the oldest sample, and Zone the time zone of the page.
-	Sampled, Zone string
+	// Sampled is about the age of the oldest sample.
+	Sampled string
 	// Create is the command for an empty fleet.
 	Create string
 }
 
-// readView reads all groups and instances, and renders the Fleet page with a row for each. Lag and restorable times
+// readView reads all groups and instances, and renders the Fleet page with a row for each. Lag and possible loss
 // come from samples of the primaries' instance managers.
 func (f *fleet) readView(ctx context.Context) (web.View, error) {
 	doc, err := f.collector.List(ctx, f.target.Namespace == "")
@@ -107,7 +106,7 @@ func (f *fleet) readView(ctx context.Context) (web.View, error) {
 	rows := make([]fleetRow, len(doc.Items))
 	var sources []source
 	for i, item := range doc.Items {
-		rows[i] = newFleetRow(item, f.objectOf(item))
+		rows[i] = newFleetRow(item)
 		if rows[i].source.pod.Name != "" {
 			sources = append(sources, rows[i].source)
 		}
@@ -125,7 +124,6 @@ func (f *fleet) readView(ctx context.Context) (web.View, error) {
 
 	data := sortAndCountRows(rows)
 	data.Sampled = formatOldestSampleAge(samples, now)
-	data.Zone = humanize.Zone(now)
 	data.Create = f.target.Self.Command("create ag", "--help")
 	body, err := fleetPage.Render(data)
 
@@ -153,16 +151,6 @@ func (f *fleet) renderRows(rows []fleetRow) (err error) {
 	f.rendered = rendered
 
 	return nil
-}
-
-// objectOf returns the group or instance of a row from memory, or nil.
-func (f *fleet) objectOf(row status.ListRow) runtime.Object {
-	key := client.ObjectKey{Namespace: row.Namespace, Name: row.Name}
-	if row.Type == "AG" {
-		return f.mirrors.groups.getObject(key)
-	}
-
-	return f.mirrors.instances.getObject(key)
 }
 
 // sortAndCountRows returns the data of the Fleet page: the rows, their counts by health, and their namespaces. It sorts

@@ -44,10 +44,9 @@ func TestFleet_PutsTheWorstFirst(t *testing.T) {
 		})
 		expect(t, read(t, fleetOf(t, w)),
 			"1 down by a fault 1 with a problem or changing 2 healthy 1 with failing backups",
-			"Restorable until prod/ g003 Writes down replica missing (g003-0) none 3/3 2 ? 20% data ?",
+			"Possible loss prod/ g003 Writes down replica missing (g003-0) none 3/3 2 ? 20% data ?",
 			"? prod/ g002 Writes OK, but backups are at risk",
-			"backups failing prod/ g000 Healthy g000-0 3/3 2 14s 20% data "+
-				time.Date(1999, 3, 4, 12, 0, 0, 0, time.Local).Format(time.RFC3339)+" prod/ g001")
+			"backups failing prod/ g000 Healthy g000-0 3/3 2 14s 20% data 41m prod/ g001")
 	})
 }
 
@@ -110,7 +109,7 @@ func TestFleet_AsksThePrimariesInTurn(t *testing.T) {
 		w := newFakeCluster(4 * maxConcurrentSamples)
 		look := fleetOf(t, w)
 		for i := 1; i <= 4; i++ {
-			if n := strings.Count(read(t, look), "1999-03-04"); n != i*maxConcurrentSamples || w.count("reports") != n {
+			if n := strings.Count(read(t, look), "data 41m"); n != i*maxConcurrentSamples || w.count("reports") != n {
 				t.Errorf("after %d looks: %d rows have a time, from %d requests", i, n, w.count("reports"))
 			}
 
@@ -125,10 +124,10 @@ func TestFleet_AsksThePrimariesInTurn(t *testing.T) {
 func TestFleet_ClaimsNoExternalBackupsThatNobodyDeclared(t *testing.T) {
 	t.Parallel()
 
-	for want, spec := range map[string]*v1alpha1.BackupSpec{
-		"not set up":       nil,
-		"external backups": {Mode: v1alpha1.BackupExternal},
-		"no backups":       {Mode: v1alpha1.BackupDiscardLog},
+	for spec, want := range map[*v1alpha1.BackupSpec]string{
+		nil:                               "no backups",
+		{Mode: v1alpha1.BackupExternal}:   "external",
+		{Mode: v1alpha1.BackupDiscardLog}: "no backups",
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			w := newFakeCluster(1)

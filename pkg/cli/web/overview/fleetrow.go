@@ -5,7 +5,6 @@ import (
 	"strconv"
 	"time"
 
-	"k8s.io/apimachinery/pkg/runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
@@ -20,11 +19,13 @@ import (
 
 // cells is the data of fleetrow.html. A cell is "?" if its value is unknown, and "–" if it does not apply.
 type cells struct {
-	status.ListRow
-	Key, Path, Word, Detail string
-	Safe, Lag               string
-	Volume                  fullness
-	Restorable              string
+	Namespace, Name, Type, Primary, Ready string
+	Level                                 status.Level
+	BackupsFailing                        bool
+	Key, Path, Word, Detail               string
+	Safe, Lag                             string
+	Volume                                fullness
+	Loss                                  string
 }
 
 // fleetRow is one group or instance.
@@ -33,9 +34,10 @@ type fleetRow struct {
 	HTML template.HTML
 
 	source source
-	// noSecondary is true without a secondary, and backupMode is that of the backup policy, or empty without one.
+	// noSecondary is true without a secondary.
 	noSecondary bool
-	backupMode  v1alpha1.BackupMode
+	// backups is what the status says of them.
+	backups status.Backups
 }
 
 // fullness is the use of a volume. Label is empty if it is unknown.
@@ -53,16 +55,22 @@ func (f fullness) Tone() string {
 	return toneUnknown
 }
 
-// newFleetRow returns the Fleet page's row for a group or an instance. The lag and the restorable time stay empty until
+// newFleetRow returns the Fleet page's row for a group or an instance. The lag and the possible loss stay empty until
 // showSample fills them.
-func newFleetRow(item status.ListRow, object runtime.Object) fleetRow {
+func newFleetRow(item status.ListRow) fleetRow {
 	row := fleetRow{
-		source: source{pod: client.ObjectKey{Namespace: item.Namespace}, object: object},
+		source:  source{pod: client.ObjectKey{Namespace: item.Namespace}, view: item.View()},
+		backups: item.Backups,
 		cells: cells{
-			ListRow: item,
-			Key:     item.Namespace + "/" + item.Name,
-			Path:    web.Target{Namespace: item.Namespace, Name: item.Name}.Path(""),
-			Safe:    "–",
+			Namespace:      item.Namespace,
+			Name:           item.Name,
+			Type:           item.Type,
+			Primary:        item.Primary,
+			Ready:          item.Ready,
+			BackupsFailing: item.BackupsFailing,
+			Key:            item.Namespace + "/" + item.Name,
+			Path:           web.Target{Namespace: item.Namespace, Name: item.Name}.Path(""),
+			Safe:           "–",
 		},
 	}
 	// The verdict turns a healthy server with a problem or with failing backups into a warning.
@@ -74,21 +82,18 @@ func newFleetRow(item status.ListRow, object runtime.Object) fleetRow {
 		row.source.headStart = time.Minute
 	}
 
-	switch resource := object.(type) {
-	case *v1alpha1.SQLServerAvailabilityGroup:
+	if volume := item.FullestVolume; volume != nil {
+		row.Volume = fullness{Label: string(volume.Name), Percent: volume.UsedPercent}
+	}
+
+	replicas := item.View().ReplicaNames()
+	row.noSecondary = len(replicas) == 1
+
+	if item.View().Group != nil {
 		row.Safe = strconv.Itoa(item.SafeTargets)
 		row.source.pod.Name = item.Primary
-
-		row.backupMode = declaredMode(resource.Spec.Backup)
-		row.noSecondary = len(resource.Replicas()) == 1
-		for _, s := range resource.Status.ReplicaStatuses {
-			row.Volume.keepFullest(s.Volume, s.Volumes)
-		}
-	case *v1alpha1.SQLServerInstance:
-		row.source.pod.Name = resource.ReplicaName()
-		row.backupMode = declaredMode(resource.Spec.Backup)
-		row.noSecondary = true
-		row.Volume.keepFullest(resource.Status.Volume, resource.Status.Volumes)
+	} else {
+		row.source.pod.Name = replicas[0]
 	}
 
 	return row
@@ -120,36 +125,7 @@ func describeVerdict(item status.ListRow) (word, detail string) {
 	return found.Headline(), found.Title()
 }
 
-// declaredMode returns the mode of a backup policy, or "" if there is no policy. The default mode External would
-// wrongly suggest that other software takes the backups.
-func declaredMode(policy *v1alpha1.BackupSpec) v1alpha1.BackupMode {
-	if policy == nil {
-		return ""
-	}
-
-	return policy.Effective().Mode
-}
-
-// keepFullest replaces f with the fullest of a replica's volumes, if that is fuller or f is still unknown.
-func (f *fullness) keepFullest(data *v1alpha1.VolumeStatus, others []v1alpha1.NamedVolumeStatus) {
-	consider := func(kind v1alpha1.VolumeKind, use *v1alpha1.VolumeStatus) {
-		if use == nil || use.UsedPercent == nil {
-			return
-		}
-
-		if f.Label == "" || int(*use.UsedPercent) > f.Percent {
-			f.Label = string(kind)
-			f.Percent = int(*use.UsedPercent)
-		}
-	}
-	consider(v1alpha1.VolumeData, data)
-
-	for i := range others {
-		consider(others[i].Name, &others[i].VolumeStatus)
-	}
-}
-
-// showSample fills the cells Lag and Restorable from the latest sample of the row's primary. The sample is the zero
+// showSample fills the cells Lag and Loss from the latest sample of the row's primary. The sample is the zero
 // value if there is none yet.
 func (r *fleetRow) showSample(sampled sample, now time.Time) {
 	switch {
@@ -161,32 +137,12 @@ func (r *fleetRow) showSample(sampled sample, now time.Time) {
 		r.Lag = humanize.Seconds(*sampled.lag)
 	}
 
-	r.Restorable = r.describeRestorable(sampled, now)
-}
-
-// describeRestorable returns the text of the cell Restorable: the latest moment to which the databases can be restored,
-// or why there is none.
-func (r *fleetRow) describeRestorable(sampled sample, now time.Time) string {
-	switch {
-	case r.backupMode == "":
-		return "not set up"
-	case r.backupMode == v1alpha1.BackupDiscardLog:
-		return "no backups"
-	case r.backupMode == v1alpha1.BackupExternal:
-		return "external backups"
-	case sampled.backups.Until != nil &&
-		sampled.backups.From != nil &&
-		sampled.backups.From.After(*sampled.backups.Until):
-		return "no common moment yet"
-	case sampled.backups.Until != nil:
-		return backups.LastMoment(sampled.backups, now)
-	case sampled.backups.State == status.BackupsWaiting:
-		return "not yet"
-	case sampled.backups.State == status.BackupsHealthy:
-		return "–"
-	default:
-		return "?"
+	state := r.backups
+	if sampled.backups.Mode == state.Mode {
+		state = sampled.backups
 	}
+
+	r.Loss = backups.ShortLoss(state, now)
 }
 
 // sortRank is 0 for a row whose writes are down, 1 for another that needs attention, and otherwise 2.

@@ -22,9 +22,15 @@ func openGroup(t *testing.T, w *fakeCluster) web.Look {
 func TestGroup_AnswersTheThreeQuestions(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		expect(t, read(t, openGroup(t, newFakeCluster(1))), "g000-rw:1433: writes OK, routes to g000-0",
-			"zone of-node1", "g000-2 takes over without data loss",
-			"kubectl mssql failover g000 --to g000-2 -n prod", "restorable to 1999-03-04T12:00:00")
+		expect(
+			t,
+			read(t, openGroup(t, newFakeCluster(1))),
+			"g000-rw:1433: writes OK, routes to g000-0",
+			"zone of-node1",
+			"g000-2 takes over without data loss",
+			"kubectl mssql failover g000 --to g000-2 -n prod",
+			"possible loss 41m · restorable from 1999-03-04T12:00:00",
+		)
 	})
 }
 

@@ -219,16 +219,3 @@ func (l *listing) applyEvent(event watch.EventType, object runtime.Object) {
 		l.objects[client.ObjectKeyFromObject(o)] = o
 	}
 }
-
-// getObject returns an object of the last list, or nil.
-func (m *mirror) getObject(key client.ObjectKey) runtime.Object {
-	l := m.current
-	if l == nil {
-		return nil
-	}
-
-	l.mu.Lock()
-	defer l.mu.Unlock()
-
-	return l.objects[key]
-}

@@ -8,14 +8,13 @@ import (
 	"sync"
 	"time"
 
-	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/utils/clock"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/kube/cluster"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/state/status"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
 )
 
 const (
@@ -37,8 +36,8 @@ type sample struct {
 
 // source is a primary's pod, with its group or instance.
 type source struct {
-	pod    client.ObjectKey
-	object runtime.Object
+	pod  client.ObjectKey
+	view server.View
 	// headStart is added to the age of its sample, so that a group in trouble has its turn sooner.
 	headStart time.Duration
 }
@@ -137,10 +136,11 @@ func (s *sampler) claimDueSources(primaries []source) (due []source) {
 // takeSample asks a primary's instance manager for its report, and stores the lag and the backup state, or the error.
 // If access is forbidden, it records that for the whole namespace.
 func (s *sampler) takeSample(primary source) {
-	answer := cluster.AskManagers(s.ctx, s.asker, primary.pod.Namespace, []string{primary.pod.Name})[primary.pod.Name]
-	taken := sample{at: s.clock.Now(), err: answer.Err}
-	if answer.Err == nil {
-		taken.fillFromReports(primary.object, map[string]managerapi.Report{primary.pod.Name: answer.Report})
+	reports, err := status.AskAboutBackups(s.ctx, s.asker, primary.view)
+
+	taken := sample{at: s.clock.Now(), err: err}
+	if err == nil {
+		taken.fillFromReports(primary.view, reports)
 	}
 
 	s.mu.Lock()
@@ -148,25 +148,22 @@ func (s *sampler) takeSample(primary source) {
 	delete(s.inFlight, primary.pod)
 
 	s.samples[primary.pod] = taken
-	if errors.Is(answer.Err, cluster.ErrManagersForbidden) {
+	if errors.Is(err, cluster.ErrManagersForbidden) {
 		s.forbiddenAt[primary.pod.Namespace] = taken.at
 	}
 }
 
 // fillFromReports computes the state of the backups, and for a group also the greatest lag, from the instance managers'
 // reports.
-func (s *sample) fillFromReports(object runtime.Object, reports map[string]managerapi.Report) {
-	switch server := object.(type) {
-	case *v1alpha1.SQLServerInstance:
-		s.backups = status.BuildInstance(status.InstanceInput{
-			Instance:    server,
-			CommonInput: status.CommonInput{Reports: reports, Now: s.at},
-		}).Backups
-	case *v1alpha1.SQLServerAvailabilityGroup:
-		doc := status.Build(status.Input{Group: server, CommonInput: status.CommonInput{Reports: reports, Now: s.at}})
-		s.backups = doc.Backups
-		s.lag = greatestLag(doc.Replicas)
+func (s *sample) fillFromReports(view server.View, reports map[string]managerapi.Report) {
+	if view.Group == nil {
+		s.backups = status.BackupsOf(view, reports, s.at)
+		return
 	}
+
+	doc := status.Build(status.Input{Group: view.Group, CommonInput: status.CommonInput{Reports: reports, Now: s.at}})
+	s.backups = doc.Backups
+	s.lag = greatestLag(doc.Replicas)
 }
 
 // greatestLag returns the greatest lag of the secondaries, or nil if that of any is unknown.

@@ -196,12 +196,9 @@ func (w *fakeCluster) Report(ctx context.Context, _, pod string) (managerapi.Rep
 	r := managerapi.Report{Replica: pod, Role: ag.RoleSecondary, MeasuredAgoSeconds: new(0.0)}
 	if name, primary := strings.CutSuffix(pod, "-0"); primary {
 		r.Role = ag.RolePrimary
-		r.Backups = &backup.Summary{
-			Mode:      backup.ModeManaged,
-			Known:     true,
-			Databases: 1,
-			Until:     time.Date(1999, 3, 4, 12, 0, 0, 0, time.Local),
-		}
+		r.Backups = &backup.Summary{Mode: backup.ModeManaged, Known: true, Databases: 1}
+		from, saved := time.Date(1999, 3, 4, 12, 0, 0, 0, time.Local), time.Now().Add(-40*time.Minute-time.Second)
+		r.Restorable = []backup.Restorable{{Database: "orders", From: from, Until: saved, SavedUntil: saved}}
 		w.do(func() {
 			r.Backlog = w.backlog
 			for i := range int64(3) {

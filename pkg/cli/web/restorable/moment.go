@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/rules"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/terminal/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/topics/backups"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/web"
@@ -54,7 +55,7 @@ func findSurroundings(timelines []backup.DatabaseTimeline, at time.Time) (around
 	for _, timeline := range timelines {
 		for _, window := range timeline.WindowsOfName() {
 			switch {
-			case !at.Before(window.From) && !at.After(window.Until):
+			case window.Contains(at), window.LiveLog && at.After(window.Until):
 				around.containing = &window
 			case window.Abandoned:
 				// A window that a forced failover has abandoned is not offered as the nearest one.
@@ -101,9 +102,16 @@ func windowEnd(w *backup.Window) time.Time {
 	return w.Until
 }
 
-// adviseOnMoment says how a database is restored to the moment that a user has typed or clicked, or why it cannot be.
-// An empty text means the newest moment in the store.
-func adviseOnMoment(timeline backup.Timeline, target web.Target, database, text string, now time.Time) advice {
+// question is what a user has typed or clicked.
+type question struct {
+	database, moment string
+	now              time.Time
+}
+
+// adviseOnMoment says how a database is restored to a moment, or why it cannot be. An empty moment means the latest.
+func adviseOnMoment(timeline backup.Timeline, live []backup.Restorable, target web.Target, asked question) advice {
+	database, now := asked.database, asked.now
+
 	ofDatabase := slices.DeleteFunc(slices.Clone(timeline.Databases), func(d backup.DatabaseTimeline) bool {
 		return d.Name != database || len(d.WindowsOfName()) == 0
 	})
@@ -114,7 +122,7 @@ func adviseOnMoment(timeline backup.Timeline, target web.Target, database, text 
 		}
 	}
 
-	typed, err := backups.ParseTime("The time", text, now.Truncate(time.Second))
+	typed, err := backups.ParseTime("The time", asked.moment, now.Truncate(time.Second))
 	if err != nil {
 		result := advice{Level: "error", Says: err.Error() + "."}
 		if exitErr, ok := errors.AsType[*exit.Error](err); ok {
@@ -127,7 +135,20 @@ func adviseOnMoment(timeline backup.Timeline, target web.Target, database, text 
 	at := typed.At
 	zone := now.Location()
 
-	// Without a typed time, take the present if it can be restored, and else the end of the newest window.
+	// A restore backs up a live database first, unless it is closed or excluded.
+	i := slices.IndexFunc(live, func(db backup.Restorable) bool { return db.Database == database })
+	mayBackUpFirst := i >= 0 && !live[i].IsLeftOut() && live[i].State != rules.StateOffline
+
+	if at.IsZero() && mayBackUpFirst {
+		return advice{
+			Level:   "ok",
+			Says:    "The command backs up the live database first, and restores its latest commit.",
+			Command: target.Self.Command("restore", target.Name, "--database", database, "--at", "latest"),
+			At:      newMoment(now.Truncate(time.Second), zone),
+		}
+	}
+
+	// The latest moment is then the end of the newest window.
 	if at.IsZero() {
 		around := findSurroundings(ofDatabase, now)
 		at = now.Truncate(time.Second)
@@ -136,7 +157,7 @@ func adviseOnMoment(timeline backup.Timeline, target web.Target, database, text 
 		}
 	}
 
-	result, at := judgeMoment(ofDatabase, at, now)
+	result, at := judgeMoment(ofDatabase, at, now, mayBackUpFirst)
 
 	result.At = newMoment(at, zone)
 	if result.Level != "error" {
@@ -148,7 +169,7 @@ func adviseOnMoment(timeline backup.Timeline, target web.Target, database, text 
 
 // judgeMoment says whether a database can be restored to a moment, and if not, why. It also returns the moment that a
 // restore would reach. That is earlier than the chosen one if the preceding backup has no log backups after it.
-func judgeMoment(timelines []backup.DatabaseTimeline, at, now time.Time) (advice, time.Time) {
+func judgeMoment(timelines []backup.DatabaseTimeline, at, now time.Time, mayBackUpFirst bool) (advice, time.Time) {
 	zone := now.Location()
 
 	around := findSurroundings(timelines, at)
@@ -183,10 +204,10 @@ func judgeMoment(timelines []backup.DatabaseTimeline, at, now time.Time) (advice
 		result.Before = nil
 		result.Says = "No log backup covers this moment. The command restores the last backup before it, " +
 			"and lacks the commits in between."
-	case around.after == nil:
+	case around.after == nil && mayBackUpFirst:
 		result.Level = "warning"
-		result.Says = "This moment is after the newest backup. The command takes a log backup first, " +
-			"which needs the live database and a working store."
+		result.Says = "This moment is after the newest backup, and the live log is not known to continue that. " +
+			"The command tries a log backup first."
 	default:
 		result.Says = "This moment cannot be restored: no backup in the store covers it."
 	}

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/rules"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/terminal/cmdline"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/web"
 )
@@ -115,9 +116,9 @@ func TestAdvise(t *testing.T) {
 		{
 			database: "orders",
 			text:     "19:30",
-			level:    "warning",
-			says:     "takes a log backup first",
-			at:       "19:30:00",
+			level:    "error",
+			says:     "no backup in the store covers it",
+			at:       "",
 			before:   "19:00:00",
 			after:    "",
 		},
@@ -150,7 +151,7 @@ func TestAdvise(t *testing.T) {
 			after:    "",
 		},
 	} {
-		a := adviseOnMoment(timeline, target, c.database, c.text, now)
+		a := adviseOnMoment(timeline, nil, target, question{database: c.database, moment: c.text, now: now})
 		command := ""
 		if c.at != "" {
 			command = "kubectl mssql restore demo --database " + c.database + " --at 2026-12-17T" + c.at +
@@ -187,11 +188,47 @@ func TestAdvise(t *testing.T) {
 	}
 }
 
+func TestAdvise_CountsOnTheLiveLogOnlyWhileARestoreCan(t *testing.T) {
+	t.Parallel()
+
+	orders := backup.Restorable{Database: "orders", Family: "c", From: hour(12), Until: hour(19)}
+	live, offline, excluded := orders, orders, orders
+	live.LiveLog = true
+	offline.State = rules.StateOffline
+	excluded.Limit = backup.LimitExcluded
+
+	for name, c := range map[string]struct {
+		database          backup.Restorable
+		moment, level, at string
+	}{
+		"latest":                     {database: live, moment: "latest", level: "ok", at: "latest"},
+		"now":                        {database: live, moment: "now", level: "ok", at: "latest"},
+		"in the live log":            {database: live, moment: "19:30", level: "ok", at: "2026-12-17T19:30:00+01:00"},
+		"a log that may be broken":   {database: orders, moment: "19:30", level: "warning", at: "2026-12-17T19:30:00+01:00"},
+		"latest while offline":       {database: offline, moment: "latest", level: "ok", at: "2026-12-17T19:00:00+01:00"},
+		"latest while excluded":      {database: excluded, moment: "latest", level: "ok", at: "2026-12-17T19:00:00+01:00"},
+		"after the backups, offline": {database: offline, moment: "19:30", level: "error"},
+	} {
+		all := []backup.Restorable{c.database}
+		got := adviseOnMoment(
+			timeline.WithLiveLogs(all),
+			all,
+			target,
+			question{database: "orders", moment: c.moment, now: now},
+		)
+
+		_, rest, _ := strings.Cut(got.Command, "--at ")
+		if at, _, _ := strings.Cut(rest, " "); got.Level != c.level || at != c.at {
+			t.Errorf("%s: %+v", name, got)
+		}
+	}
+}
+
 func TestAdvise_QuotesTheNameForAShell(t *testing.T) {
 	t.Parallel()
 
 	if got := adviseOnMoment(
-		timeline, target, "it's", "5:00", now,
+		timeline, nil, target, question{database: "it's", moment: "5:00", now: now},
 	).Command; !strings.Contains(got, ` --database 'it'\''s' --at `) {
 		t.Error(got)
 	}
@@ -207,7 +244,12 @@ func TestAdvise_DoesNotJudgeAMomentThatIsNotListed(t *testing.T) {
 			Windows:    []backup.Window{window(4, 6)},
 		}},
 	}
-	if a := adviseOnMoment(cut, target, "orders", "2:00", now); a.Level != "warning" ||
+	if a := adviseOnMoment(
+		cut,
+		nil,
+		target,
+		question{database: "orders", moment: "2:00", now: now},
+	); a.Level != "warning" ||
 		!strings.Contains(a.Says, "not listed") ||
 		a.Command == "" {
 		t.Errorf("%+v", a)

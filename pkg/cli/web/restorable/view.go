@@ -34,7 +34,7 @@ type data struct {
 	Managed             bool
 	Level, Title, Says  string
 	Zone, SetUp, Listed string
-	Proof               []string
+	Proof, Exceptions   []string
 	// Named has lines about spec.backup.keep and the named backups.
 	Named    []string
 	Problems []problem
@@ -49,14 +49,17 @@ type data struct {
 	// Names has each database once, and Hidden counts the rows that are not drawn.
 	Names  []string
 	Hidden int
+	// IsFolded is true if a row stands for several databases.
+	IsFolded bool
 }
 
 type problem struct{ Level, Text, Effect, Remedy string }
 
 // row is the drawing of one database.
 type row struct {
-	Key, Name, Replica, Size, Newest string
-	Windows, Abandoned, Holes        []span
+	// Name is that of the first of the databases in Title, which are alike.
+	Key, Name, Title, Replica, Size, Newest string
+	Windows, Abandoned, Holes               []span
 	// Singles and Fulls have only an X. Proof is nil if no test has passed within the axis.
 	Singles, Fulls []span
 	Proof          *span
@@ -89,15 +92,18 @@ func renderView(
 	clock func() time.Time,
 ) (web.View, error) {
 	now := clock()
+	listed.Timeline = listed.WithLiveLogs(backupStatus.Restorable)
+
 	pageData := data{
 		Backups:     backupStatus,
 		Managed:     backupStatus.Mode == v1alpha1.BackupManaged,
 		Level:       verdicts[backupStatus.State].level,
 		Title:       verdicts[backupStatus.State].title,
 		Says:        backups.Restorable(backupStatus, now),
+		Exceptions:  backups.Exceptions(backupStatus, now),
 		Zone:        humanize.Zone(now),
 		SetUp:       backups.SetUpCommand(target.Self, target.Name),
-		ListCommand: target.Self.Command("backup list", target.Name),
+		ListCommand: target.Self.Command("backup list", target.Name, "-v"),
 	}
 	for i, reported := range backupStatus.Problems {
 		shown := problem{
@@ -125,9 +131,8 @@ func renderView(
 	return web.View{
 		Body: body,
 		Answer: func(query url.Values) (template.HTML, error) {
-			return answerPage.Render(adviseOnMoment(
-				listed.Timeline, target, query.Get("database"), query.Get("at"), clock(),
-			))
+			asked := question{database: query.Get("database"), moment: query.Get("at"), now: clock()}
+			return answerPage.Render(adviseOnMoment(listed.Timeline, backupStatus.Restorable, target, asked))
 		},
 	}, err
 }
@@ -150,42 +155,62 @@ func (d *data) drawListing(listed listing, now time.Time) {
 
 	d.Listed = humanize.Stamp(listed.receivedAt, now.Location())
 
-	drawnDatabases := slices.Clone(listed.Databases)
-	gaps := make([][]backup.Window, len(listed.Databases))
-	for i, db := range listed.Databases {
-		shown := backups.WithoutNamedMoments(listed.Listing, db, listed.retention)
-		drawnDatabases[i].Windows = shown.Windows
-		gaps[i] = shown.Gaps
+	var databases []backups.Shown
+	for _, database := range listed.Databases {
+		databases = append(databases, backups.WithoutNamedMoments(listed.Listing, database, listed.retention))
+		d.Names = append(d.Names, database.Name)
 	}
 
-	axis := axisOf(drawnDatabases, now)
+	d.Names = slices.Compact(d.Names)
+
+	axis := axisOf(databases, now)
 	d.From = axis.From.UnixMilli()
 	d.Until = axis.Until.UnixMilli()
 	d.Ticks = axis.Ticks(10)
 
-	for i, db := range listed.Databases {
-		d.Names = append(d.Names, db.Name)
-		if i < maxRows {
-			databaseRow := newRow(drawnDatabases[i], axis, now)
-			databaseRow.HasGap = len(gaps[i]) > 0
-			databaseRow.Lines = append(backups.GapLines(gaps[i], now.Location()), databaseRow.Lines...)
+	d.drawRows(databases, axis, now)
+}
 
-			if len(drawnDatabases[i].Windows) == 0 && len(db.Windows) > 0 {
-				databaseRow.OnlyNamed = true
-				databaseRow.Lines = []string{backups.OnlyNamed}
-			}
-
-			// Tests name a database, so their result belongs to the newest one of that name.
-			if d.RestoreTest != nil && (i+1 == len(listed.Databases) || listed.Databases[i+1].Name != db.Name) {
-				databaseRow.addTestResult(d.RestoreTest.Proofs(), axis, now)
-			}
-
-			d.Rows = append(d.Rows, databaseRow)
-		}
+// drawRows adds up to maxRows rows. In a long list, databases that are alike share one.
+func (d *data) drawRows(databases []backups.Shown, axis chart.Axis, now time.Time) {
+	// Tests name a database, so their result belongs to the newest one of that name.
+	newestFamily := map[string]string{}
+	for _, database := range databases {
+		newestFamily[database.Name] = database.Family + database.Replica
 	}
 
-	d.Names = slices.Compact(d.Names)
-	d.Hidden = len(listed.Databases) - len(d.Rows)
+	proofs := map[string]v1alpha1.ProvenDatabase{}
+	for _, proof := range d.RestoreTest.Proofs() {
+		proofs[proof.Name] = proof
+	}
+
+	isTested := func(db backups.Shown) bool {
+		return d.RestoreTest != nil && newestFamily[db.Name] == db.Family+db.Replica
+	}
+	groups := backups.Fold(databases, func(a, b backups.Shown) bool {
+		x, y := proofs[a.Name], proofs[b.Name]
+		hasSameProof := isTested(a) == isTested(b) && x.Failure == y.Failure && x.ProvenAt.Equal(y.ProvenAt)
+
+		return hasSameProof && backups.AreAlike(a, b, now)
+	})
+
+	for i, alike := range groups {
+		if i >= maxRows {
+			d.Hidden += len(alike)
+			continue
+		}
+
+		drawn := newRow(backups.Merge(alike), axis, now)
+		drawn.Title = backups.NamesOf(alike)
+
+		if isTested(alike[0]) {
+			drawn.addTestResult(proofs[drawn.Name], axis, now)
+		}
+
+		d.Rows = append(d.Rows, drawn)
+	}
+
+	d.IsFolded = len(groups) < len(databases)
 }
 
 // describeNamedBackups returns a line that counts the named backups, which are sorted from the oldest, and one that
@@ -217,7 +242,7 @@ func describeNamedBackups(all []backup.Named, now time.Time) []string {
 }
 
 // axisOf returns a time axis from shortly before the oldest restorable time until now. It is at least a minute long.
-func axisOf(databases []backup.DatabaseTimeline, now time.Time) chart.Axis {
+func axisOf(databases []backups.Shown, now time.Time) chart.Axis {
 	from := now.Add(-time.Minute)
 	for _, d := range databases {
 		if len(d.Windows) > 0 && d.Windows[0].From.Before(from) {
@@ -232,16 +257,18 @@ func axisOf(databases []backup.DatabaseTimeline, now time.Time) chart.Axis {
 
 // newRow returns one database's row of the chart: its restorable time ranges, holes and full backups, and the same as
 // lines of text.
-func newRow(database backup.DatabaseTimeline, axis chart.Axis, now time.Time) row {
+func newRow(database backups.Shown, axis chart.Axis, now time.Time) row {
 	zone := now.Location()
 
 	drawn := row{
-		Key:     database.Family + "/" + database.Replica + "/" + database.Name,
-		Name:    database.Name,
-		Replica: database.Replica,
-		Size:    humanize.Size(database.Bytes),
+		Key:       database.Family + "/" + database.Replica + "/" + database.Name,
+		Name:      database.Name,
+		Replica:   database.Replica,
+		Size:      humanize.Size(database.Bytes),
+		HasGap:    len(database.Gaps) > 0,
+		OnlyNamed: database.HasOnlyNamed,
 	}
-	drawn.addWindowsAndHoles(database, axis, zone)
+	drawn.addWindowsAndHoles(database.DatabaseTimeline, axis, zone)
 
 	for _, at := range database.Fulls {
 		if at.Before(axis.From) {
@@ -251,7 +278,7 @@ func newRow(database backup.DatabaseTimeline, axis chart.Axis, now time.Time) ro
 		drawn.Fulls = append(drawn.Fulls, span{X: axis.X(at), Title: "full backup " + humanize.Stamp(at, zone)})
 	}
 
-	drawn.Lines = backups.Texts(backups.WindowLines(database.Windows, database.LastLog, now))
+	drawn.Lines = database.Lines(now)
 	if more := len(drawn.Lines) - maxLines; more > 0 {
 		drawn.Lines = append([]string{
 			humanize.Count(more, "earlier line") + ": see backup list",
@@ -281,6 +308,14 @@ func (r *row) addWindowsAndHoles(database backup.DatabaseTimeline, axis chart.Ax
 		case window.Abandoned:
 			r.Abandoned = append(r.Abandoned, place(window, "abandoned "+when))
 			continue
+		case window.LiveLog:
+			r.Windows = append(
+				r.Windows,
+				place(backup.Window{From: window.From, Until: axis.Until}, "restorable "+when),
+			)
+			r.Newest = "now"
+
+			continue
 		case window.From.Equal(window.Until):
 			r.Singles = append(r.Singles, place(window, "restorable "+when))
 		default:
@@ -297,23 +332,18 @@ func (r *row) addWindowsAndHoles(database backup.DatabaseTimeline, axis chart.Ax
 }
 
 // addTestResult adds to the row when a restore test last proved its database, or why the test failed.
-func (r *row) addTestResult(proofs []v1alpha1.ProvenDatabase, axis chart.Axis, now time.Time) {
+func (r *row) addTestResult(proof v1alpha1.ProvenDatabase, axis chart.Axis, now time.Time) {
 	r.ProofText = "never proven"
 
-	i := slices.IndexFunc(proofs, func(p v1alpha1.ProvenDatabase) bool { return p.Name == r.Name })
-	if i < 0 {
-		return
-	}
-
-	if at := proofs[i].ProvenAt; at != nil {
+	if at := proof.ProvenAt; at != nil {
 		r.ProofText = "proven " + humanize.Stamp(at.Time, now.Location())
 		if at.After(axis.From) {
 			r.Proof = &span{X: axis.X(at.Time), Title: r.ProofText}
 		}
 	}
 
-	r.ProofFailed = proofs[i].Failure != ""
+	r.ProofFailed = proof.Failure != ""
 	if r.ProofFailed {
-		r.ProofText = "the restore test failed: " + proofs[i].Failure
+		r.ProofText = "the restore test failed: " + proof.Failure
 	}
 }

@@ -23,6 +23,9 @@ import (
 // conflictReportPeriod is how long the condition reports that another cluster wrote to the previous archive.
 const conflictReportPeriod = 24 * time.Hour
 
+// maxNames is how many databases a message names.
+const maxNames = 5
+
 // reasonPrecedence lists the reasons for which BackupsHealthy is false. The first that applies wins.
 var reasonPrecedence = []string{
 	v1alpha1.ReasonBackupsMissing, v1alpha1.ReasonBackupsFailing, v1alpha1.ReasonBackupConflict,
@@ -343,7 +346,10 @@ func (f facts) healthyMessage(sums totals) string {
 	var message string
 	switch {
 	case isManaged(f.Policy) && sums.databases == 0:
-		message = "there is no database to back up"
+		message = "no database is backed up"
+		if len(f.Policy.Excluded) == 0 {
+			message = "there is no database to back up"
+		}
 	case isManaged(f.Policy):
 		message = "no backup to " + f.Policy.Store.Host() + " is overdue" +
 			unprovenDatabasesSuffix(f.server.Status().RestoreTest)
@@ -351,6 +357,10 @@ func (f facts) healthyMessage(sums totals) string {
 		message = "the transaction log is discarded, so nothing can be restored"
 	default:
 		message = "the operator takes no backups, and no transaction log is filling for lack of them"
+	}
+
+	if isManaged(f.Policy) && len(f.Policy.Excluded) > 0 {
+		message += "; excluded: " + humanize.Some(f.Policy.Excluded, maxNames)
 	}
 
 	if len(sums.uncheckedReplicas) > 0 {
@@ -373,8 +383,6 @@ func unprovenDatabasesSuffix(tests *v1alpha1.RestoreTestStatus) string {
 	if len(names) == 0 {
 		return ""
 	}
-
-	const maxNames = 5
 
 	return "; not proven by a restore test: " + humanize.Some(names, maxNames)
 }
