@@ -13,6 +13,7 @@ import (
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
+	"time"
 
 	"filippo.io/age"
 
@@ -249,14 +250,17 @@ func TestStandby_StartsAgainAfterAGap_AndOpensWithoutTheStore(t *testing.T) {
 		p.task.Cutover = nil
 		p.standby.stop()
 
+		// The source would close the gap itself if it met it in the check of its next log backup.
 		lost := p.write("orders")
+		p.write("orders")
+		time.Sleep(5 * time.Second)
+
 		for _, key := range p.source.store.Keys() {
 			if strings.Contains(key, "_"+lost.ID+"_") {
 				p.source.store.Remove(key)
 			}
 		}
 
-		p.write("orders")
 		p.standby.restart()
 		p.until("the standby names the gap", func(r backup.RecoveryReport) bool {
 			return r.Standby.State == backup.StandbyBehind &&
