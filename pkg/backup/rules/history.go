@@ -34,7 +34,22 @@ type Span struct {
 }
 
 // latest returns the later of the last moment that can be restored, and the last one of which no commit is missing.
-func (h *History) latest() time.Time { return laterOf(h.Until, h.SavedUntil) }
+func (h *History) latest() time.Time { return laterOf(h.Until, h.provenSavedUntil()) }
+
+// provenSavedUntil returns SavedUntil, or a later moment if the span proves it.
+func (h *History) provenSavedUntil() time.Time {
+	if h.spanEndsWithLog() {
+		return laterOf(h.SavedUntil, h.Log.End)
+	}
+
+	return h.SavedUntil
+}
+
+// spanEndsWithLog reports whether the newest log backup ends the span. That can be so although Hole is set, because
+// only the span counts on backups that the database has had under another name.
+func (h *History) spanEndsWithLog() bool {
+	return !h.Span.Until.IsZero() && h.Span.Until.Equal(h.Log.End)
+}
 
 // SetSummary is what the rules need of a set.
 type SetSummary struct {

@@ -35,10 +35,7 @@ func (d *Database) Restorable(situation Situation) backup.Restorable {
 		result.From, result.Until, result.LiveLog = d.findNewestSpan(situation)
 	}
 
-	result.SavedUntil = history.SavedUntil
-	if history.spanEndsWithLog() {
-		result.SavedUntil = laterOf(history.SavedUntil, history.Log.End)
-	}
+	result.SavedUntil = history.provenSavedUntil()
 
 	if d.BesideGroup {
 		result.Limit = backup.LimitBesideGroup
@@ -98,12 +95,6 @@ func (d *Database) canRestoreFromLiveLog(situation Situation) bool {
 	continuesBackups := (continuesSpan || d.nextLogContinuesStore()) && !d.hasLeftStoredHistory(situation)
 
 	return serverCanBackUp && logCanBeBackedUp && continuesBackups
-}
-
-// spanEndsWithLog reports whether the newest log backup ends the span. That can be so although Hole is set, because only
-// the span counts on backups that the database has had under another name.
-func (h *History) spanEndsWithLog() bool {
-	return !h.Span.Until.IsZero() && h.Span.Until.Equal(h.Log.End)
 }
 
 // nextLogContinues reports whether the next log backup, after those that this instance manager has taken, continues a
