@@ -38,8 +38,8 @@ func (r *Restorer) canHaveNewCommits(ctx context.Context, db *database) (bool, e
 		// Applications do not use the extra databases that restores and replacements create.
 		return false, nil
 	case db.state != ag.DatabaseOnline:
-		// The transaction log of a damaged database can still be backed up.
-		return db.canBackUpLog(), nil
+		// The log of a damaged database can still be backed up, and that of an OFFLINE one once it is online again.
+		return !db.isSimple && db.state != ag.DatabaseRestoring, nil
 	// The database is in the group, or the server is standalone.
 	case db.isGrouped || r.Config.Group == "":
 		return true, nil
@@ -127,6 +127,11 @@ func (a *assessment) usePlanToPresent(latestPlan archive.Plan) {
 			"newest commits, first remove it from spec.backup.excludedDatabases, and then try again")
 	case a.backups.isExcluded():
 		a.refuseBackupsEndEarly(latestPlan.Until, "its present state: it is excluded from backups")
+	case a.liveDatabase.state == ag.DatabaseOffline:
+		a.refuseBackupsEndEarly(
+			latestPlan.Until,
+			"its present state: it is OFFLINE. For its newest commits, set it ONLINE first",
+		)
 	case !logCanExtend && a.liveDatabase.state != ag.DatabaseOnline:
 		a.refuseBackupsEndEarly(latestPlan.Until,
 			"its present state: it is "+string(a.liveDatabase.state)+", and its log does not continue its backups")

@@ -54,10 +54,10 @@ type database struct {
 	redoStart chain.LSN
 }
 
-// canBackUpLog reports whether a log backup of the database is possible. That includes a damaged database. d is nil if
-// the database does not exist.
+// canBackUpLog reports whether a log backup of the database is possible. That includes a damaged database, but not
+// one that is OFFLINE. d is nil if the database does not exist.
 func (d *database) canBackUpLog() bool {
-	return d != nil && !d.isSimple && d.state != ag.DatabaseRestoring
+	return d != nil && !d.isSimple && d.state != ag.DatabaseRestoring && d.state != ag.DatabaseOffline
 }
 
 // findDatabase returns the database that has a name, or nil.

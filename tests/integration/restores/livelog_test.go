@@ -6,6 +6,7 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/store/storetest"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
@@ -30,5 +31,19 @@ func TestPlan_UsesALogBackupThatArrivesWhileItIsMade(t *testing.T) {
 	plan, err := w.Plan(t.Context(), managerapi.PlanQuery{Database: "orders", At: w.moments[1]})
 	if err != nil || len(plan.Obstacles) > 0 || plan.LogFirst {
 		t.Errorf("%+v, %v", plan, err)
+	}
+}
+
+func TestPlan_DoesNotCountOnTheLogOfAnOfflineDatabase(t *testing.T) {
+	t.Parallel()
+
+	w := newWorld(t, ".L.")
+	w.Run("ALTER DATABASE orders SET OFFLINE WITH ROLLBACK IMMEDIATE")
+
+	for _, at := range []time.Time{{}, w.moments[1]} {
+		plan, err := w.Plan(t.Context(), managerapi.PlanQuery{Database: "orders", At: at})
+		if err != nil || plan.LogFirst || len(plan.Obstacles) != 1 || !plan.Obstacles[0].Before.After(w.moments[0]) {
+			t.Errorf("to %s: %+v, %v", at, plan, err)
+		}
 	}
 }
