@@ -17,8 +17,9 @@ type Headline struct {
 	Until time.Time
 	// Younger are the databases that did not exist at From, and can be restored since their first backup.
 	Younger []Restorable
-	// Unsaved are the databases of which all may be lost, and LeftOut those that get no backups on purpose.
-	Unsaved, LeftOut []Restorable
+	// Unsaved are the databases of which all would be lost, Unknown those whose backups are not known, and LeftOut those
+	// that get none on purpose.
+	Unsaved, Unknown, LeftOut []Restorable
 }
 
 // Worst is the worst of a time that each database has.
@@ -39,6 +40,8 @@ func NewHeadline(databases []Restorable, now time.Time) Headline {
 		switch {
 		case database.IsLeftOut():
 			headline.LeftOut = append(headline.LeftOut, database)
+		case database.Limit == LimitUnread:
+			headline.Unknown = append(headline.Unknown, database)
 		case database.SavedUntil.IsZero():
 			headline.Unsaved = append(headline.Unsaved, database)
 		case database.Limit == "":
@@ -60,10 +63,10 @@ func NewHeadline(databases []Restorable, now time.Time) Headline {
 	return headline
 }
 
-// CommonSpan returns From and Until, or zero times if the store is known to lack a database that should have backups.
+// CommonSpan returns From and Until, or zero times if the store may lack a database that should have backups.
 func (h Headline) CommonSpan() (from, until time.Time) {
 	// The backups of a database that was never online are not known, and it has its own problem.
-	if slices.ContainsFunc(h.Unsaved, func(r Restorable) bool { return r.State == "" }) {
+	if len(h.Unsaved) > 0 || slices.ContainsFunc(h.Unknown, func(r Restorable) bool { return r.State == "" }) {
 		return time.Time{}, time.Time{}
 	}
 
@@ -78,6 +81,10 @@ func (h *Headline) setSpan(databases []Restorable, now time.Time) {
 
 	oldest := databases[len(databases)-1]
 	if oldest.From.IsZero() {
+		if databases[0].From.After(h.Until) {
+			h.Until = time.Time{} // Without From, nothing would show that they have no moment in common.
+		}
+
 		return
 	}
 

@@ -184,6 +184,8 @@ const MaxFulls = 64
 type Timeline struct {
 	Archive   string             `json:"archive"`
 	Databases []DatabaseTimeline `json:"databases"`
+	// Absent are the databases of the server that was asked, of which the archive has no backups.
+	Absent []Restorable `json:"absent,omitempty"`
 }
 
 // DatabaseTimeline is the history of one database in an archive. A name that was dropped and created again has several.
@@ -199,8 +201,8 @@ type DatabaseTimeline struct {
 	LastFull         time.Time `json:"lastFull,omitzero"`
 	LastDifferential time.Time `json:"lastDifferential,omitzero"`
 	LastLog          time.Time `json:"lastLog,omitzero"`
-	// SavedUntil is [Restorable.SavedUntil], if a window is marked LiveLog.
-	SavedUntil time.Time `json:"savedUntil,omitzero"`
+	// Live is what the server that was asked says of this database. It is zero if that server does not have it.
+	Live Restorable `json:"live,omitzero"`
 	// Fulls has the ends of its newest full backups, oldest first and at most [MaxFulls].
 	Fulls []time.Time `json:"fulls,omitempty"`
 	// Bytes is the size of its backups in the store, and RawBytes that of its newest full backup without compression.

@@ -76,30 +76,28 @@ func (r Restorable) Latest() time.Time {
 	return r.Until
 }
 
-// Is reports whether a timeline is that of this database.
+// Is reports whether a timeline is that of this database. If its family is unknown, the name decides.
 func (r Restorable) Is(timeline DatabaseTimeline) bool {
-	return r.Database == timeline.Name && r.Family == timeline.Family && r.Replica == timeline.Replica
+	return r.Database == timeline.Name && r.Replica == timeline.Replica &&
+		(r.Family == timeline.Family || r.Family == "")
 }
 
-// WithLiveLogs returns a copy of a timeline in which each window is marked that the log of a live database continues.
-// The timeline can be older than live.
-func (t Timeline) WithLiveLogs(live []Restorable) Timeline {
-	byName := map[string][]Restorable{}
-	for _, database := range live {
-		byName[database.Database] = append(byName[database.Database], database)
-	}
-
+// WithLiveDatabases returns a copy of a timeline with what a server says of its databases. Each window is marked that
+// the log of one continues. The timeline can be older than live.
+func (t Timeline) WithLiveDatabases(live []Restorable) Timeline {
+	t.Absent = slices.Clone(live)
 	t.Databases = slices.Clone(t.Databases)
-	for i, listed := range t.Databases {
-		var found Restorable
 
-		for _, database := range byName[listed.Name] {
-			if database.Is(listed) {
-				found = database
-			}
+	for i, listed := range t.Databases {
+		isListed := func(database Restorable) bool { return database.Is(listed) }
+
+		var found Restorable
+		if j := slices.IndexFunc(live, isListed); j >= 0 {
+			found = live[j]
 		}
 
 		t.Databases[i] = listed.withLiveLog(found)
+		t.Absent = slices.DeleteFunc(t.Absent, isListed)
 	}
 
 	return t
@@ -109,17 +107,14 @@ func (t Timeline) WithLiveLogs(live []Restorable) Timeline {
 // time. It clears all other marks.
 func (d DatabaseTimeline) withLiveLog(live Restorable) DatabaseTimeline {
 	d.Windows = slices.Clone(d.Windows)
-	d.SavedUntil = time.Time{}
+	d.Live = live
 	canMark := live.LiveLog
 
 	for i, window := range slices.Backward(d.Windows) {
 		overlaps := !window.From.After(live.Until) && !window.Until.Before(live.From)
 
 		d.Windows[i].LiveLog = canMark && overlaps && !window.Abandoned
-		if d.Windows[i].LiveLog {
-			d.SavedUntil = live.SavedUntil
-			canMark = false
-		}
+		canMark = canMark && !d.Windows[i].LiveLog
 	}
 
 	return d

@@ -16,7 +16,15 @@ var present = time.Date(2026, 12, 17, 12, 0, 0, 0, time.UTC)
 func minutesAgo(minutes int) time.Time { return present.Add(-time.Duration(minutes) * time.Minute) }
 
 func drawDatabase(t *rapid.T) backup.Restorable {
-	limits := []backup.Limit{"", "", "", backup.LimitNoLogBackups, backup.LimitNoFullBackup, backup.LimitExcluded}
+	limits := []backup.Limit{
+		"",
+		"",
+		"",
+		backup.LimitNoLogBackups,
+		backup.LimitNoFullBackup,
+		backup.LimitExcluded,
+		backup.LimitUnread,
+	}
 	database := backup.Restorable{Limit: rapid.SampledFrom(limits).Draw(t, "limit")}
 
 	if database.Limit == "" || database.Limit == backup.LimitNoLogBackups {
@@ -44,7 +52,7 @@ func TestHeadline_HoldsForEachDatabaseOrNamesIt(t *testing.T) {
 
 		for _, database := range databases {
 			if database.SavedUntil.IsZero() {
-				if !slices.Contains(slices.Concat(headline.Unsaved, headline.LeftOut), database) {
+				if !slices.Contains(slices.Concat(headline.Unsaved, headline.Unknown, headline.LeftOut), database) {
 					t.Fatalf("%s is left out silently: %+v", database.Database, headline)
 				}
 

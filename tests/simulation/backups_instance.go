@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/rules"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
@@ -161,8 +162,12 @@ func (e *instanceExam) checkClaim() {
 
 	e.backups.results.claims++
 
-	// A backup on its way can close a hole at any moment.
-	isSettled := time.Since(e.changedAt) >= surveyedWithin && summary.Running == nil && summary.SpoolFiles == 0
+	// At any moment, a backup on its way can close a hole, and the pause for other software's log backups can end.
+	isOfOtherSoftware := func(p backup.Problem) bool { return p.Reason == rules.ReasonForeignLogs }
+	mayBePaused := !claim.LiveLog && slices.ContainsFunc(summary.Problems, isOfOtherSoftware)
+	isQuiet := summary.Running == nil && summary.SpoolFiles == 0 && !mayBePaused
+
+	isSettled := time.Since(e.changedAt) >= surveyedWithin && isQuiet
 	if now := time.Now().Truncate(time.Millisecond); isSettled && claim.Limit == "" {
 		if refusal := e.restoreWithLiveLog(now); (refusal == nil) != claim.LiveLog {
 			fail("the error of a restore to %s is: %v", timeOfDay(now), refusal)

@@ -107,8 +107,18 @@ func (b *backups) checkClaim(id string, claim backup.Restorable) error {
 
 	// SavedUntil advances without a backup while nothing is committed.
 	complete := cmp.Or(latest.UnprovenAfter, latest.Until)
+
+	// A log backup can have ended while the newest data backup ran, and then shows what that one has.
+	last := latest.Steps[len(latest.Steps)-1].Set
+	for _, set := range b.listSets(id, claim.Database) {
+		isContained := set.Kind == chain.Log && set.LastFork == last.LastFork && !last.LastLSN.Less(set.LastLSN)
+		if isContained && set.End.After(complete) {
+			complete = set.End
+		}
+	}
+
 	if plan, err := b.planRestore(id, claim.Database, claim.SavedUntil); err == nil && plan.UnprovenAfter.IsZero() {
-		complete = plan.Until // A log backup has ended while the newest data backup ran.
+		complete = plan.Until
 	}
 
 	if b.ledger.findAcknowledgedBetween(claim.Database, complete, claim.SavedUntil) != 0 {

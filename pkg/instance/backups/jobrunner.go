@@ -414,7 +414,8 @@ func (r *jobRunner) beginNextBackupOf(req *request) bool {
 	if kind == chain.Full {
 		choice = db.FullBackup(situation, rules.Requested)
 		// A copy-only backup starts no log chain, so the moments after it could not be restored.
-		startsLogChain := db.HasLogs() && db.NextLogBackupLSN.IsZero()
+		isFirst := db.History != nil && db.History.Empty()
+		startsLogChain := db.HasLogs() && (db.NextLogBackupLSN.IsZero() || isFirst)
 		choice.CopyOnly = choice.CopyOnly || (req.copyOnly && !startsLogChain)
 	}
 

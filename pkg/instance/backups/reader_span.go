@@ -52,18 +52,24 @@ func (r *archiveReader) replaceSpan(db *database, span archive.Span) {
 		return backup.FindUncovered(span.Windows, wanted)
 	}
 
-	newlyLost, isNewlyLost := findLost(db.span.lastKnown())
-	_, isStillLost := findLost(db.span.lost)
+	lost, isLost := findLost(db.span.lastKnown())
+	if isLost {
+		db.span.lostAt = r.now()
+	} else if lost, isLost = findLost(db.span.lost); !isLost {
+		lost, db.span.lostAt = backup.Window{}, time.Time{}
+	}
+
+	// The hole lasts until the backup that follows the loss, which may come only after it was found.
+	next := slices.IndexFunc(span.Windows, func(w backup.Window) bool { return w.From.After(lost.Until) })
+	if isLost && next >= 0 {
+		lost.Until = span.Windows[next].From.Add(-time.Millisecond)
+	}
 
 	db.span.Span = span
 	db.span.forgotten = backup.Window{}
 
-	switch {
-	case isNewlyLost:
-		db.span.lost, db.span.lostAt = newlyLost, r.now()
-		r.showLostObjects()
-	case !isStillLost && !db.span.lostAt.IsZero():
-		db.span.lost, db.span.lostAt = backup.Window{}, time.Time{}
+	if lost != db.span.lost {
+		db.span.lost = lost
 		r.showLostObjects()
 	}
 }
@@ -86,7 +92,7 @@ func (r *archiveReader) describeLostTime() string {
 		return ""
 	}
 
-	return fmt.Sprintf("backups of %s are gone, so times from %s to %s can no longer be restored",
+	return fmt.Sprintf("backups of %s are gone, so times between %s and %s can no longer be restored",
 		humanize.Some(names, maxNames),
 		humanize.RFC3339(slices.MinFunc(times, time.Time.Compare)),
 		humanize.RFC3339(slices.MaxFunc(times, time.Time.Compare)))

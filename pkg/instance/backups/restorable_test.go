@@ -75,8 +75,9 @@ func TestRestorable_AnUploadDoesNotRenewAChainThatIsGone(t *testing.T) {
 						return claim.From.After(damagedAt) && claim.LiveLog
 					})
 
+					w.writeFor(w.policy.LogInterval(), "orders")
 					w.problem(time.Second, backup.SeverityNote, reasonObjectsLost,
-						"backups of orders are gone", "to 2000-01-01T00:04:00Z")
+						"backups of orders are gone", "and 2000-01-01T00:05:00Z")
 
 					claim := w.claim("orders")
 					w.restorable("orders", claim.From, claim.Until)

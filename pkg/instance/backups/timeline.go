@@ -118,7 +118,10 @@ func (s *Scheduler) ServeTimeline(w http.ResponseWriter, r *http.Request) {
 		http.Error(w, withRemedy(err).Error(), http.StatusBadGateway)
 	case listing != nil:
 		current := *listing
-		current.Timeline = current.WithLiveLogs(s.Restorable())
+		current.Timeline = current.WithLiveDatabases(s.Restorable())
+		if database != "" {
+			current.Absent = nil // The other databases were not listed.
+		}
 
 		w.Header().Set("Content-Type", "application/json")
 		_ = json.NewEncoder(w).Encode(current) // this fails only if the connection is closed

@@ -151,7 +151,7 @@ func (r *Restorer) addWindows(ctx context.Context, assessed *assessment, query m
 		live = r.deps.Restorable()
 	}
 
-	for _, history := range timeline.WithLiveLogs(live).Databases {
+	for _, history := range timeline.WithLiveDatabases(live).Databases {
 		assessed.Windows = append(assessed.Windows, history.WindowsOfName()...)
 		assessed.ListedFrom = cmp.Or(history.ListedFrom, assessed.ListedFrom)
 	}

@@ -164,6 +164,7 @@ func (o *listOptions) readFromServer(ctx context.Context, progress *ui.Progress)
 		Unusable:  append([]string{}, timeline.Unusable...),
 		Databases: databasesOf(timeline, o.database, server.Retention(o.Factory.Clock().Now())),
 		Named:     namedBackupsOf(timeline, o.database),
+		absent:    timeline.Absent,
 	})
 	for i, database := range list.Archives[0].Databases {
 		list.Archives[0].Databases[i].RestoreSeconds = backups.RestoreSeconds(&server.Tests, database.Name)

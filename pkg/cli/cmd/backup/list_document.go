@@ -36,6 +36,9 @@ type listedArchive struct {
 	Unusable  []string         `json:"unusable"`
 	Databases []listedDatabase `json:"databases"`
 	Named     []backup.Named   `json:"named"`
+
+	// absent are the live databases of which the archive has no backups.
+	absent []backup.Restorable
 }
 
 // listedDatabase has the members of [backup.DatabaseTimeline], and the holes between the windows.
@@ -57,7 +60,7 @@ type listedDatabase struct {
 
 	// LiveLog is true if the log of the live database continues the last window until now.
 	LiveLog bool `json:"liveLog"`
-	// SavedUntil is the time until which the store then has every commit, and otherwise null.
+	// SavedUntil is the time until which the store has every commit of the live database, or null.
 	SavedUntil *time.Time `json:"savedUntil"`
 
 	// shown is the input of the text output.
@@ -99,8 +102,8 @@ func databasesOf(contents backup.Listing, onlyDatabase string, retention backups
 			Bytes:            database.Bytes,
 			RawBytes:         database.RawBytes,
 			shown:            shown,
-			LiveLog:          !database.SavedUntil.IsZero(),
-			SavedUntil:       humanize.Instant(database.SavedUntil),
+			LiveLog:          slices.ContainsFunc(database.Windows, func(w backup.Window) bool { return w.LiveLog }),
+			SavedUntil:       humanize.Instant(database.Live.SavedUntil),
 			Windows:          selectSpans(database.Windows, false),
 			Abandoned:        selectSpans(database.Windows, true),
 			Holes:            selectSpans(holes, false),

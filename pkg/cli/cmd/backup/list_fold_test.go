@@ -22,8 +22,8 @@ func idleDatabases(count int, first time.Time) (listing backup.Listing) {
 			Windows: []backup.Window{
 				{From: first.Add(time.Duration(i) * time.Second), Until: lastLog, LiveLog: true},
 			},
-			LastLog:    lastLog,
-			SavedUntil: time.Now(),
+			LastLog: lastLog,
+			Live:    backup.Restorable{SavedUntil: time.Now()},
 		})
 	}
 
@@ -48,11 +48,21 @@ func TestList_FoldsDatabasesThatAreAlikeIntoTheirCommonTime(t *testing.T) {
 
 	listing := idleDatabases(100, first)
 	listing.Databases[50].Windows[0].LiveLog = false
+	listing.Databases[50].Live.State = "OFFLINE"
+	listing.Absent = []backup.Restorable{{Database: "a, b", Limit: backup.LimitExcluded}}
 	page(t, a, "shop-0", managerapi.PathBackups, listing)
 
 	folded := run(t, a, "backup list shop")
-	folded.want(t, exit.OK, "db000, db001, db002 and 96 more", "db050 · ", "-v shows each",
-		first.Add(99*time.Second).Format(time.RFC3339)+" to now")
+	folded.want(
+		t,
+		exit.OK,
+		"db000, db001, db002 and 96 more",
+		"db050 · ",
+		"-v shows each",
+		"OFFLINE",
+		`excluded from backups: "a, b"`,
+		first.Add(99*time.Second).Format(time.RFC3339)+" to now",
+	)
 
 	if lines, requests := strings.Count(folded.out, "\n"), len(a.Requests()); lines > 25 || requests != requestsForOne {
 		t.Errorf("%d lines, and %d requests instead of %d:\n%s", lines, requests, requestsForOne, folded.out)

@@ -78,6 +78,11 @@ func (a listedArchive) writeText(
 	}
 
 	writeTimelines(out, withTimeline, now, timelineWidth, isUnfolded || isOfOneDatabase)
+
+	for _, line := range backups.DescribeLimits(a.absent, nil) {
+		fmt.Fprintf(out, "  ! %s\n", line)
+	}
+
 	writeSystemDatabases(out, summedUp, now.Location())
 
 	writeNamedBackups(out, a.Named, now.Location(), isOfOneDatabase)
@@ -144,8 +149,14 @@ func writeTimeline(out *strings.Builder, alike []listedDatabase, start, now time
 	}
 
 	lines := shown.Lines(now)
-	if !shown.SavedUntil.IsZero() {
-		lines = append(lines, "possible loss "+backups.Loss(shown.SavedUntil, now))
+	if saved := shown.Live.SavedUntil; !saved.IsZero() {
+		lines = append(lines, "possible loss "+backups.Loss(saved, now))
+	}
+
+	if limit := backups.DescribeLimit(shown.Live); limit != "" && shown.Live.Limit != backup.LimitUnread {
+		lines = append(lines, limit)
+	} else if shown.Live.State != "" {
+		lines = append(lines, shown.Live.State)
 	}
 
 	for _, line := range append(lines, backups.RestoreTime(slowest)) {

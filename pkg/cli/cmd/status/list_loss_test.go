@@ -68,6 +68,10 @@ func TestList_ShowsThePossibleLossAndTheFullestVolume(t *testing.T) {
 	addBackedUpInstance(t, a, "new", savedAgo("a", time.Second), backup.Restorable{Limit: backup.LimitNoFullBackup})
 	addBackedUpInstance(t, a, "silent")
 
+	simple := savedAgo("simple", time.Hour)
+	simple.Limit = backup.LimitNoLogBackups
+	addBackedUpInstance(t, a, "mixed", simple, savedAgo("a", time.Second), backup.Restorable{Limit: backup.LimitUnread})
+
 	out, errOut, err := run(t, a, "-A", "-o", "wide")
 	if err != nil {
 		t.Fatal(err, errOut)
@@ -78,6 +82,7 @@ func TestList_ShowsThePossibleLossAndTheFullestVolume(t *testing.T) {
 		"many":   "- 1m39s log 65% 16.0.4195.2 Standard",
 		"partly": "1h1m, 1 excluded",
 		"new":    "all of 1 database",
+		"mixed":  "1h, others 1s, 1 unknown",
 		"silent": "- ? log 65%",
 	} {
 		_, rest, _ := strings.Cut(out, "team-0/"+name+" ")

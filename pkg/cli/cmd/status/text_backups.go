@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/rules"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/state/status"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/terminal/iostreams"
@@ -126,7 +127,11 @@ func (t *textPrinter) printCostOfFailingBackups(state status.Backups, found diag
 	isOfBackups := func(f diagnosis.Finding) bool { return f.Topic == diagnosis.TopicBackups }
 
 	reach := backups.Restorable(state, t.options.Now)
-	if reach == "" || !hasFinding(found, isOfBackups) {
+	isClosed := func(database backup.Restorable) bool { return database.State != "" && !database.IsLeftOut() }
+
+	if isAtRisk := hasFinding(found, isOfBackups) ||
+		slices.ContainsFunc(state.Restorable, isClosed); reach == "" ||
+		!isAtRisk {
 		return
 	}
 

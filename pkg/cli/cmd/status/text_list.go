@@ -103,11 +103,25 @@ func (l *listScreen) writeText(w io.Writer) error {
 		table.Rows = append(table.Rows, l.cellsOf(item))
 	}
 
-	table = table.Keep(func(column string) bool { return isWide || (column != "BUILD" && column != "EDITION") })
+	table = table.Keep(func(column string) bool { return isWide || fitsInList(column, width) })
 	text := streams.Plain(table.WithLastColumnBelow(width))
 	_, err := io.WriteString(w, iostreams.Wrap(text, width, l.self.TrailingFlags()))
 
 	return err
+}
+
+// fitsInList reports whether the list has a column without -o wide. width is 0 unless the output is a terminal.
+func fitsInList(column string, width int) bool {
+	switch column {
+	case "BUILD", "EDITION":
+		return false
+	case "TYPE":
+		return width == 0 || width >= 100
+	case "PRIMARY", "FULLEST":
+		return width == 0 || width >= 80
+	}
+
+	return true
 }
 
 // cellsOf returns a row of the wide table.

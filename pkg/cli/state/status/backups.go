@@ -113,14 +113,14 @@ func (f backupFacts) buildBackups() Backups {
 	for _, replica := range f.dataReplicas {
 		if summary := f.relevantSummary(replica); summary != nil && string(summary.Mode) == string(backups.Mode) {
 			backups.mergeSummary(replica, summary, replica == f.primary)
-			backups.mergeRestorable(replica, f.reports[replica], summary)
+			backups.mergeRestorable(replica, f.reports[replica], summary, replica == f.primary)
 		}
 	}
 
 	switch backups.Mode {
 	case v1alpha1.BackupManaged:
 		f.recordUnconfirmed(&backups)
-		backups.setHeadline(f.now)
+		backups.setHeadline(f.reports[f.primary], f.now)
 	case v1alpha1.BackupExternal:
 		backups.Message = f.externalHistoryText()
 		backups.IsExternal = f.hasExternalBackups()

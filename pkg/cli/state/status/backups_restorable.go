@@ -25,14 +25,17 @@ func (b Backups) Now(local time.Time) time.Time {
 }
 
 // mergeRestorable adds the databases that one instance manager backs up. summary is the part of its report that counts.
-func (b *Backups) mergeRestorable(replica string, report managerapi.Report, summary *backup.Summary) {
+func (b *Backups) mergeRestorable(replica string, report managerapi.Report, summary *backup.Summary, isPrimary bool) {
 	b.serverNow = b.Now(report.Now)
 
-	switch {
-	case !summary.Known:
-	case len(report.Restorable) > 0 || summary.Databases == 0:
-		b.Restorable = append(b.Restorable, report.Restorable...)
-	default:
+	for _, database := range report.Restorable {
+		// A former primary can still report the group's databases.
+		if isPrimary || database.Replica != "" {
+			b.Restorable = append(b.Restorable, database)
+		}
+	}
+
+	if len(report.Restorable) == 0 && summary.Known && summary.Databases > 0 {
 		b.Restorable = append(b.Restorable, restorableOfRelease080(replica, summary))
 	}
 }
@@ -56,16 +59,18 @@ func restorableOfRelease080(replica string, summary *backup.Summary) backup.Rest
 }
 
 // setHeadline fills in the members of the document that sum up the databases.
-func (b *Backups) setHeadline(now time.Time) {
-	if b.Message != "" {
+func (b *Backups) setHeadline(primaryReport managerapi.Report, now time.Time) {
+	// Without the primary's databases, those of the other replicas would pass for all.
+	if b.Message != "" && len(primaryReport.Restorable) == 0 {
 		b.Restorable = []backup.Restorable{}
 	}
 
 	headline := b.Headline(now)
-	from, until := headline.CommonSpan()
-	b.From, b.Until = humanize.Instant(from), humanize.Instant(until)
+	if from, until := headline.CommonSpan(); b.Message == "" {
+		b.From, b.Until = humanize.Instant(from), humanize.Instant(until)
+	}
 
-	if len(headline.Unsaved) == 0 && !headline.Saved.At.IsZero() {
+	if len(headline.Unsaved)+len(headline.Unknown) == 0 && !headline.Saved.At.IsZero() {
 		b.PossibleLossSeconds = new(int64(math.Ceil(b.Now(now).Sub(headline.Saved.At).Seconds())))
 	}
 }

@@ -36,7 +36,7 @@ func AreAlike(a, b Shown, now time.Time) bool {
 		isSameKind := x.LiveLog == y.LiveLog && x.Abandoned == y.Abandoned && x.BesideGroup == y.BesideGroup
 
 		// Without log backups, any later time gives the last backup. Otherwise the windows need a time in common.
-		overlap := x.LiveLog || a.LastLog.IsZero() || (!x.From.After(y.Until) && !y.From.After(x.Until))
+		overlap := a.LastLog.IsZero() || (!x.From.After(y.Until) && !y.From.After(x.Until))
 
 		return isSameKind && overlap && endsAlike && backup.AreAlike(x.From, y.From, now)
 	}
@@ -44,9 +44,12 @@ func AreAlike(a, b Shown, now time.Time) bool {
 	isPlain := func(s Shown) bool {
 		return len(s.Gaps) == 0 && !s.HasOnlyNamed && s.ListedFrom.IsZero() == a.ListedFrom.IsZero()
 	}
-	hasSameLogs := a.LastLog.IsZero() == b.LastLog.IsZero() && backup.AreAlike(a.SavedUntil, b.SavedUntil, now)
+	hasSameLogs := a.LastLog.IsZero() == b.LastLog.IsZero() &&
+		backup.AreAlike(a.Live.SavedUntil, b.Live.SavedUntil, now)
 
-	return isPlain(a) && isPlain(b) && hasSameLogs && a.Replica == b.Replica &&
+	hasSameState := a.Replica == b.Replica && DescribeLimit(a.Live) == DescribeLimit(b.Live)
+
+	return isPlain(a) && isPlain(b) && hasSameLogs && hasSameState &&
 		slices.EqualFunc(a.Windows, b.Windows, areAlike)
 }
 
@@ -63,16 +66,14 @@ func Merge(alike []Shown) Shown {
 		merged.RawBytes += other.RawBytes
 		merged.LastFull = earlier(merged.LastFull, other.LastFull)
 		merged.LastLog = earlier(merged.LastLog, other.LastLog)
-		merged.SavedUntil = earlier(merged.SavedUntil, other.SavedUntil)
+		merged.Live.SavedUntil = earlier(merged.Live.SavedUntil, other.Live.SavedUntil)
 
 		for i, window := range other.Windows {
 			common := &merged.Windows[i]
 			common.From = later(common.From, window.From)
 			common.Until = earlier(common.Until, window.Until)
 
-			if !common.LiveLog {
-				common.Until = later(common.From, common.Until)
-			}
+			common.Until = later(common.From, common.Until)
 		}
 	}
 

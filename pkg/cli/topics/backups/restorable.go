@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -29,13 +30,13 @@ func Restorable(state status.Backups, now time.Time) string {
 		return ""
 	case state.Mode == v1alpha1.BackupExternal:
 		return "not taken by the operator · " + state.Message
-	case state.Message != "":
-		return "unknown: " + state.Message
 	case !headline.Saved.At.IsZero():
 		return describeLoss(headline, state.Now(now)) + describeStart(headline, now)
+	case state.Message != "":
+		return "unknown: " + state.Message
 	case slices.ContainsFunc(headline.Unsaved, waitsForFull):
 		return "nothing can be restored yet: waiting for the first full backup"
-	case len(headline.Unsaved) > 0:
+	case len(headline.Unsaved)+len(headline.Unknown) > 0:
 		return "nothing is known to be restorable"
 	case len(headline.LeftOut) > 0:
 		return "no database is backed up"
@@ -46,17 +47,26 @@ func Restorable(state status.Backups, now time.Time) string {
 
 // describeLoss says how much would be lost of the worst database, and names it if the others would lose less.
 func describeLoss(headline backup.Headline, now time.Time) string {
-	saved := headline.Saved
-
-	switch {
-	case len(headline.Unsaved) > 0:
-		return "possible loss: all of " + Names(headline.Unsaved) + ", " + Loss(saved.At, now) + " of the others"
-	case len(saved.Databases) > 0:
-		return fmt.Sprintf("possible loss: %s of %s, %s of the others",
-			Loss(saved.At, now), Names(saved.Databases), Loss(saved.Others, now))
+	var worse []string
+	if len(headline.Unsaved) > 0 {
+		worse = append(worse, "all of "+Names(headline.Unsaved))
 	}
 
-	return "possible loss " + Loss(saved.At, now)
+	if len(headline.Unknown) > 0 {
+		worse = append(worse, "unknown for "+Names(headline.Unknown))
+	}
+
+	rest := headline.Saved.At
+	if saved := headline.Saved; len(saved.Databases) > 0 {
+		worse = append(worse, Loss(saved.At, now)+" of "+Names(saved.Databases))
+		rest = saved.Others
+	}
+
+	if len(worse) == 0 {
+		return "possible loss " + Loss(rest, now)
+	}
+
+	return "possible loss: " + strings.Join(worse, "; ") + "; " + Loss(rest, now) + " of the others"
 }
 
 // describeStart says how far back a restore can go, and names the databases that cannot go as far as the others. It
@@ -87,17 +97,28 @@ func firstMoment(from, until, now time.Time) string {
 
 // Exceptions returns a line for each kind of database for which the headline does not hold.
 func Exceptions(state status.Backups, now time.Time) []string {
-	if state.Mode != v1alpha1.BackupManaged || state.Message != "" {
+	headline := state.Headline(now)
+
+	var lines []string
+
+	switch {
+	case state.Message == "":
+	case headline.Saved.At.IsZero(): // The headline has the message.
 		return nil
+	default:
+		lines = []string{"not confirmed: " + state.Message}
 	}
 
-	younger := state.Headline(now).Younger
+	return append(lines, DescribeLimits(state.Restorable, headline.Younger)...)
+}
 
+// DescribeLimits returns a line for each reason why some of the databases cannot be restored to every moment.
+func DescribeLimits(databases, younger []backup.Restorable) []string {
 	var exceptions []string
 	byException := map[string][]backup.Restorable{}
 
-	for _, database := range state.Restorable {
-		exception := describeLimit(database)
+	for _, database := range databases {
+		exception := DescribeLimit(database)
 		if exception == "" && slices.Contains(younger, database) {
 			exception = "younger, restorable since the first backup"
 		}
@@ -116,8 +137,8 @@ func Exceptions(state status.Backups, now time.Time) []string {
 	return exceptions
 }
 
-// describeLimit says why a database cannot be restored to every moment until now, or returns "".
-func describeLimit(database backup.Restorable) string {
+// DescribeLimit says why a database cannot be restored to every moment until now, or returns "".
+func DescribeLimit(database backup.Restorable) string {
 	switch database.Limit {
 	case backup.LimitExcluded:
 		return "excluded from backups"
@@ -147,6 +168,8 @@ func RestorableRow(database backup.Restorable, state status.Backups, now time.Ti
 	loss := "all"
 	if !database.SavedUntil.IsZero() {
 		loss = Loss(database.SavedUntil, state.Now(now))
+	} else if database.Limit == backup.LimitUnread || database.IsLeftOut() {
+		loss = "?"
 	}
 
 	var times string
@@ -159,35 +182,48 @@ func RestorableRow(database backup.Restorable, state status.Backups, now time.Ti
 		times = WindowText(window, now.Location())
 	}
 
-	return []string{Names([]backup.Restorable{database}), loss, JoinClauses(times, describeLimit(database))}
+	return []string{Names([]backup.Restorable{database}), loss, JoinClauses(times, DescribeLimit(database))}
 }
 
-// ShortLoss returns the possible loss of a server for a cell of a table: "4m12s", "all of orders", or "no backups".
+// ShortLoss returns the possible loss of a server for a cell of a table, such as "4m12s" or "no backups".
 func ShortLoss(state status.Backups, now time.Time) string {
 	headline := state.Headline(now)
-	excluded := slices.DeleteFunc(
-		headline.LeftOut,
-		func(r backup.Restorable) bool { return r.Limit == backup.LimitCopy },
-	)
+	excluded := slices.DeleteFunc(headline.LeftOut, func(r backup.Restorable) bool {
+		return r.Limit != backup.LimitExcluded
+	})
 
 	switch {
 	case state.IsExternal:
 		return "external"
 	case state.Mode != v1alpha1.BackupManaged:
 		return "no backups"
-	case state.Message != "":
-		return "?"
 	case len(headline.Unsaved) > 0:
 		return "all of " + humanize.Count(len(headline.Unsaved), "database")
-	case headline.Saved.At.IsZero() && len(excluded) > 0:
-		return "no backups"
-	case headline.Saved.At.IsZero():
-		return "-"
+	case !headline.Saved.At.IsZero():
+	case state.Message != "", len(headline.Unknown) > 0:
+		return "?"
 	case len(excluded) > 0:
-		return fmt.Sprintf("%s, %d excluded", Loss(headline.Saved.At, state.Now(now)), len(excluded))
+		return "no backups"
+	default:
+		return "-"
 	}
 
-	return Loss(headline.Saved.At, state.Now(now))
+	text := Loss(headline.Saved.At, state.Now(now))
+
+	// A database without log backups, or an OFFLINE one, would hide the others for good.
+	if worst := headline.Saved.Databases; len(worst) > 0 && DescribeLimit(worst[0]) != "" {
+		text += ", others " + Loss(headline.Saved.Others, state.Now(now))
+	}
+
+	if len(headline.Unknown) > 0 {
+		text += fmt.Sprintf(", %d unknown", len(headline.Unknown))
+	}
+
+	if len(excluded) > 0 {
+		text += fmt.Sprintf(", %d excluded", len(excluded))
+	}
+
+	return text
 }
 
 // Loss formats the time whose commits the store may lack. It is rounded up, so that it is never too small.
@@ -197,7 +233,12 @@ func Loss(savedUntil, now time.Time) string { return humanize.AtMost(now.Sub(sav
 func Names(databases []backup.Restorable) string {
 	var names []string
 	for _, database := range databases {
-		names = append(names, Printable(database.Label()))
+		// A comma in a name would make two of it.
+		if name := database.Label(); strings.Contains(name, ",") {
+			names = append(names, strconv.Quote(name))
+		} else {
+			names = append(names, Printable(name))
+		}
 	}
 
 	slices.SortFunc(names, strings.Compare)

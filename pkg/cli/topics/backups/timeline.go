@@ -27,7 +27,7 @@ func Holes(windows []backup.Window, lastLogEnd time.Time) []backup.Window {
 		// Otherwise the next log backup covers the gap, or the database has no log backups (SIMPLE recovery).
 		logChainBroken := !isSingleMoment(previous) && lastLogEnd.After(previous.Until)
 
-		if followsGap && (!isSingleMoment(window) || window.LiveLog || logChainBroken) {
+		if followsGap && (!isSingleMoment(window) || logChainBroken) {
 			holes = append(holes, backup.Window{From: previous.Until, Until: window.From})
 		}
 
@@ -76,7 +76,7 @@ func isSingleMoment(w backup.Window) bool { return w.From.Equal(w.Until) }
 // each printed time can be restored. A window that shrinks to one moment is "TIME only".
 func WindowText(w backup.Window, zone *time.Location) string {
 	if w.LiveLog {
-		return humanize.Stamp(RoundUp(w.From, time.Second), zone) + " to now"
+		return humanize.ExactIn(narrowToSeconds(w).From, zone) + " to now"
 	}
 
 	w = narrowToSeconds(w)
@@ -169,10 +169,16 @@ func WindowLines(windows []backup.Window, lastLog, now time.Time) []WindowLine {
 	switch {
 	case newest < 0:
 	case windows[newest].LiveLog:
-		end := windows[newest].Until
+		end := windows[newest]
 		lines = append(lines, WindowLine{
-			at:   lines[newest].at,
-			Text: "            after " + MomentAgo(end, now) + " only while the server runs",
+			at: lines[newest].at,
+			Text: "            after " + WindowEnd(
+				end,
+				zone,
+			) + ageSuffix(
+				end.Until,
+				now,
+			) + " only while the server runs",
 		})
 	default:
 		lines[newest].Text += ageSuffix(windows[newest].Until, now)
@@ -198,9 +204,7 @@ func describeHole(hole backup.Window, windows []backup.Window, zone *time.Locati
 			from = narrowToSeconds(window).Until
 		}
 
-		if window.From.Equal(hole.Until) && window.LiveLog {
-			until = RoundUp(window.From, time.Second)
-		} else if window.From.Equal(hole.Until) {
+		if window.From.Equal(hole.Until) {
 			until = narrowToSeconds(window).From
 		}
 	}

@@ -135,17 +135,14 @@ func adviseOnMoment(timeline backup.Timeline, live []backup.Restorable, target w
 	at := typed.At
 	zone := now.Location()
 
-	// A restore backs up a live database first, unless it is closed or excluded.
-	i := slices.IndexFunc(live, func(db backup.Restorable) bool { return db.Database == database })
-	mayBackUpFirst := i >= 0 && !live[i].IsLeftOut() && live[i].State != rules.StateOffline
+	// A restore tries to back up a live database first, unless it is closed or excluded.
+	ofName := slices.DeleteFunc(slices.Clone(live), func(db backup.Restorable) bool { return db.Database != database })
+	mayBackUpFirst := slices.ContainsFunc(ofName, func(db backup.Restorable) bool {
+		return !db.IsLeftOut() && db.State != rules.StateOffline
+	})
 
 	if at.IsZero() && mayBackUpFirst {
-		return advice{
-			Level:   "ok",
-			Says:    "The command backs up the live database first, and restores its latest commit.",
-			Command: target.Self.Command("restore", target.Name, "--database", database, "--at", "latest"),
-			At:      newMoment(now.Truncate(time.Second), zone),
-		}
+		return adviseOnLatest(ofName, target, asked)
 	}
 
 	// The latest moment is then the end of the newest window.
@@ -162,6 +159,24 @@ func adviseOnMoment(timeline backup.Timeline, live []backup.Restorable, target w
 	result.At = newMoment(at, zone)
 	if result.Level != "error" {
 		result.Command = backups.RestoreCommand(target.Self, target.Name, database, at.In(zone))
+	}
+
+	return result
+}
+
+// adviseOnLatest returns the command that restores the latest moment of a live database. It promises the latest commit
+// only if the live log is known to have it.
+func adviseOnLatest(live []backup.Restorable, target web.Target, asked question) advice {
+	result := advice{
+		Level: "warning",
+		Says: "The command tries to back up the live database first. " +
+			"If it cannot, it lacks the commits since the newest backup, and its plan says so.",
+		Command: target.Self.Command("restore", target.Name, "--database", asked.database, "--at", "latest"),
+		At:      newMoment(asked.now.Truncate(time.Second), asked.now.Location()),
+	}
+	if slices.ContainsFunc(live, func(db backup.Restorable) bool { return db.LiveLog }) {
+		result.Level = "ok"
+		result.Says = "The command backs up the live log first, and restores the latest commit."
 	}
 
 	return result

@@ -201,17 +201,18 @@ func TestAdvise_CountsOnTheLiveLogOnlyWhileARestoreCan(t *testing.T) {
 		database          backup.Restorable
 		moment, level, at string
 	}{
-		"latest":                     {database: live, moment: "latest", level: "ok", at: "latest"},
-		"now":                        {database: live, moment: "now", level: "ok", at: "latest"},
-		"in the live log":            {database: live, moment: "19:30", level: "ok", at: "2026-12-17T19:30:00+01:00"},
-		"a log that may be broken":   {database: orders, moment: "19:30", level: "warning", at: "2026-12-17T19:30:00+01:00"},
-		"latest while offline":       {database: offline, moment: "latest", level: "ok", at: "2026-12-17T19:00:00+01:00"},
-		"latest while excluded":      {database: excluded, moment: "latest", level: "ok", at: "2026-12-17T19:00:00+01:00"},
-		"after the backups, offline": {database: offline, moment: "19:30", level: "error"},
+		"latest":                      {database: live, moment: "latest", level: "ok", at: "latest"},
+		"latest without the live log": {database: orders, moment: "latest", level: "warning", at: "latest"},
+		"now":                         {database: live, moment: "now", level: "ok", at: "latest"},
+		"in the live log":             {database: live, moment: "19:30", level: "ok", at: "2026-12-17T19:30:00+01:00"},
+		"a log that may be broken":    {database: orders, moment: "19:30", level: "warning", at: "2026-12-17T19:30:00+01:00"},
+		"latest while offline":        {database: offline, moment: "latest", level: "ok", at: "2026-12-17T19:00:00+01:00"},
+		"latest while excluded":       {database: excluded, moment: "latest", level: "ok", at: "2026-12-17T19:00:00+01:00"},
+		"after the backups, offline":  {database: offline, moment: "19:30", level: "error"},
 	} {
 		all := []backup.Restorable{c.database}
 		got := adviseOnMoment(
-			timeline.WithLiveLogs(all),
+			timeline.WithLiveDatabases(all),
 			all,
 			target,
 			question{database: "orders", moment: c.moment, now: now},

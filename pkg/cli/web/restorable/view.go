@@ -1,6 +1,7 @@
 package restorable
 
 import (
+	"cmp"
 	_ "embed" // for the template
 	"errors"
 	"html/template"
@@ -92,7 +93,7 @@ func renderView(
 	clock func() time.Time,
 ) (web.View, error) {
 	now := clock()
-	listed.Timeline = listed.WithLiveLogs(backupStatus.Restorable)
+	listed.Timeline = listed.WithLiveDatabases(backupStatus.Restorable)
 
 	pageData := data{
 		Backups:     backupStatus,
@@ -131,6 +132,13 @@ func renderView(
 	return web.View{
 		Body: body,
 		Answer: func(query url.Values) (template.HTML, error) {
+			if listed.receivedAt.IsZero() {
+				return answerPage.Render(advice{
+					Level: "unknown",
+					Says:  "The backups are unknown: " + cmp.Or(pageData.NoListing, "they are being listed") + ".",
+				})
+			}
+
 			asked := question{database: query.Get("database"), moment: query.Get("at"), now: clock()}
 			return answerPage.Render(adviseOnMoment(listed.Timeline, backupStatus.Restorable, target, asked))
 		},
