@@ -13,7 +13,7 @@ type Headline struct {
 	// From is the time from which every moment of each database with log backups can be restored. It is zero if there is
 	// no such database, or if that is unknown for one of them.
 	From Worst
-	// Until is the latest such moment.
+	// Until is the latest such moment, and zero if From is.
 	Until time.Time
 	// Younger are the databases that did not exist at From, and can be restored since their first backup.
 	Younger []Restorable
@@ -75,18 +75,14 @@ func (h Headline) CommonSpan() (from, until time.Time) {
 
 // setSpan sets the time that all databases with log backups have in common. There must be one.
 func (h *Headline) setSpan(databases []Restorable, now time.Time) {
-	h.Until = slices.MinFunc(databases, func(a, b Restorable) int { return a.Latest().Compare(b.Latest()) }).Latest()
-
 	slices.SortStableFunc(databases, func(a, b Restorable) int { return b.From.Compare(a.From) })
 
 	oldest := databases[len(databases)-1]
 	if oldest.From.IsZero() {
-		if databases[0].From.After(h.Until) {
-			h.Until = time.Time{} // Without From, nothing would show that they have no moment in common.
-		}
-
 		return
 	}
+
+	h.Until = slices.MinFunc(databases, func(a, b Restorable) int { return a.Latest().Compare(b.Latest()) }).Latest()
 
 	// A database that was created after the oldest backup of another has nothing to restore from before.
 	isYoung := func(r Restorable) bool { return r.Created.After(oldest.From) && r.From.After(oldest.From) }

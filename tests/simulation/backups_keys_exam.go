@@ -3,7 +3,6 @@
 package simulation
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -64,8 +63,6 @@ func (k *backupKeys) watchClaims() {
 	primary := c.currentPrimary()
 
 	summary := primary.backupSummary()
-	summary.From = cmp.Or(summary.From, summary.Until) // The start is unknown while the backups are being listed.
-
 	claimsAnyTime := summary.Known && !summary.Until.IsZero() && !summary.From.After(summary.Until)
 	if !claimsAnyTime || summary.Databases < len(c.topology.databaseNames()) {
 		return

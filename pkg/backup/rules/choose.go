@@ -135,7 +135,9 @@ func (d *Database) NextLogBackup(situation Situation) (Choice, bool) {
 	dueEvenIfIdle := isDue(d.LastLog.At, situation.Slots.IdleLog, situation.Now)
 	dueIfChanged := isDue(d.LastLog.At, situation.Slots.Log, situation.Now)
 
-	return choice, dueEvenIfIdle || (dueIfChanged && !d.isLogUnchanged())
+	isPassedOver := d.History != nil && d.History.isLogPassedOver()
+
+	return choice, dueEvenIfIdle || (dueIfChanged && (isPassedOver || !d.isLogUnchanged()))
 }
 
 // isTimeToDiscardLog reports whether to free space in the transaction log by a backup to NUL. The caller has found that

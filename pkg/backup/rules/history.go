@@ -36,13 +36,23 @@ type Span struct {
 // latest returns the later of the last moment that can be restored, and the last one of which no commit is missing.
 func (h *History) latest() time.Time { return laterOf(h.Until, h.provenSavedUntil()) }
 
-// provenSavedUntil returns SavedUntil, or a later moment if the span proves it.
+// provenSavedUntil returns the time until which a restore of the latest moment has every commit.
 func (h *History) provenSavedUntil() time.Time {
-	if h.spanEndsWithLog() {
+	switch {
+	case h.isLogPassedOver():
+		return h.lastDataBackup().End
+	case h.spanEndsWithLog():
 		return laterOf(h.SavedUntil, h.Log.End)
 	}
 
 	return h.SavedUntil
+}
+
+// isLogPassedOver reports whether the newest log backup has more log than the newest data backup, but an earlier time.
+// A restore of the latest moment then ends with the data backup, until another log backup follows.
+func (h *History) isLogPassedOver() bool {
+	data := h.lastDataBackup()
+	return h.Log.End.Before(data.Finish) && h.Log.Finish.After(data.Start) && data.Last.Less(h.Log.Last)
 }
 
 // spanEndsWithLog reports whether the newest log backup ends the span. That can be so although Hole is set, because

@@ -63,3 +63,21 @@ func TestRestorable_SpansNoHole(t *testing.T) {
 		}
 	}
 }
+
+func TestRestorable_DoesNotCountALogBackupThatARestorePassesOver(t *testing.T) {
+	t.Parallel()
+
+	d, s := healthy(t)
+	unchanged(d, &s)
+
+	began := now.Add(-time.Hour)
+	d.LastLog.At = began.Add(500 * time.Millisecond)
+	d.History.Differential = SetSummary{Start: began, End: began, Finish: began.Add(time.Second), Last: lsn(8)}
+	d.History.Log = SetSummary{Start: d.LastLog.At, End: d.LastLog.At, Finish: began.Add(time.Second), Last: lsn(9)}
+	s.Slots.IdleLog = began
+	d.Observe(d.Facts, now)
+
+	if _, isDue := d.NextLogBackup(s); !isDue || !d.Restorable(s).SavedUntil.Equal(began) {
+		t.Errorf("another log backup is due: %t; %+v", isDue, d.Restorable(s))
+	}
+}
