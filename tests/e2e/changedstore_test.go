@@ -86,15 +86,17 @@ func (e *env) backUpRightAfterStart(t *testing.T) {
 		name := fmt.Sprint("early", try)
 		e.createInstance(t, name, backupFlags()...).must(t, 0)
 		e.addEntries(t, name, "orders")
+
+		asked := time.Now().UTC().Format("20060102T150405.000Z")
 		e.plugin(t, storeStepTimeout, "backup", "create", name, "-n", namespace, "--yes").must(t, 0).
 			mustName(t, "orders")
 
-		// The scheduled backup is not copy-only, and must not stand in for the requested one.
+		// An earlier scheduled backup must not stand in for the requested one. The name of a manifest begins with its time.
 		stored := e.archiveOf(t, name)
-		isRequested := func(key string) bool { return strings.Contains(path.Base(key), "_Fc") }
+		isRequested := func(key string) bool { return strings.Contains(path.Base(key), "_F") && path.Base(key) > asked }
 
 		if manifests := stored.keys(t, "catalog/orders-"); !slices.ContainsFunc(manifests, isRequested) {
-			t.Fatalf("the store has no copy-only full backup of orders among %q", manifests)
+			t.Fatalf("the store has no full backup of orders after %s among %q", asked, manifests)
 		}
 
 		e.restoreOrders(t, name, "copy").must(t, 0)
