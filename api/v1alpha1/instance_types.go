@@ -74,6 +74,8 @@ type SQLServerInstanceStatus struct {
 	// Requests that the Kubernetes API server keeps refusing, at most 20.
 	// +listType=atomic
 	RefusedRequests []RefusedRequest `json:"refusedRequests,omitempty"`
+	// Lasting record of changes, requests, crashes and restores.
+	Journal *Journal `json:"journal,omitempty"`
 	// Databases with the option AUTO_CLOSE, at most 50.
 	// +listType=atomic
 	AutoCloseDatabases []string `json:"autoCloseDatabases,omitempty"`

@@ -403,6 +403,8 @@ type SQLServerAvailabilityGroupStatus struct {
 	// Requests that the Kubernetes API server keeps refusing, at most 20.
 	// +listType=atomic
 	RefusedRequests []RefusedRequest `json:"refusedRequests,omitempty"`
+	// Lasting record of changes, requests, crashes and restores.
+	Journal *Journal `json:"journal,omitempty"`
 	// Databases of the group that neither spec.databases nor an SQLServerDatabase declares, at most 50. They stay in the
 	// group. Empty unless undeclared databases are only reported.
 	// +listType=set

@@ -32,7 +32,7 @@ plugins:
   mssql-history:
     shortCut: Shift-H
     description: History
-    scopes: [sqlserveravailabilitygroups]
+    scopes: [sqlserveravailabilitygroups, sqlserverinstances]
     command: sh
     background: false
     args: [-c, "kubectl mssql history $NAME -n $NAMESPACE --context $CONTEXT -v | less"]

@@ -2,6 +2,7 @@ package controller
 
 import (
 	"context"
+	"errors"
 	"time"
 
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -14,6 +15,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/declared"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/login"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/phases/secrets"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/recorder"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
 )
 
@@ -25,7 +27,7 @@ const crdRecheck = 15 * time.Second
 func setupDatabasesAndLogins(mgr ctrl.Manager, tasks agops.Tasks, clk clock.Clock, areGroupsWaiting func() bool,
 	changes *declared.ServerWatch,
 ) error {
-	recorder := mgr.GetEventRecorder(eventSource)
+	events := mgr.GetEventRecorder(eventSource)
 	// After a start of the operator, groups get their first pass before databases and logins that need nothing.
 	start := &declared.Start{Clock: clk, AreGroupsWaiting: areGroupsWaiting}
 
@@ -35,7 +37,7 @@ func setupDatabasesAndLogins(mgr ctrl.Manager, tasks agops.Tasks, clk clock.Cloc
 			Live:     mgr.GetAPIReader(),
 			Tasks:    tasks,
 			Clock:    clk,
-			Recorder: recorder,
+			Recorder: events,
 			Start:    start,
 			Changes:  changes,
 		},
@@ -44,7 +46,7 @@ func setupDatabasesAndLogins(mgr ctrl.Manager, tasks agops.Tasks, clk clock.Cloc
 			Live:        mgr.GetAPIReader(),
 			Tasks:       tasks,
 			Clock:       clk,
-			Recorder:    recorder,
+			Recorder:    events,
 			Start:       start,
 			Changes:     changes,
 			NewPassword: secrets.NewPassword,
@@ -60,13 +62,18 @@ func setupDatabasesAndLogins(mgr ctrl.Manager, tasks agops.Tasks, clk clock.Cloc
 		return err
 	}
 
+	journals := &recorder.Reconciler{Client: mgr.GetClient(), Live: mgr.GetAPIReader(), Clock: clk}
+	if err := journals.SetupWithManager(mgr); err != nil {
+		return err
+	}
+
 	for kind, reconciler := range reconcilers {
 		setup := func(mgr ctrl.Manager) error {
 			if err := reconciler.SetupWithManager(mgr); err != nil {
 				return err
 			}
 
-			return problems.WatchKind(mgr, emptyObjects[kind])
+			return errors.Join(problems.WatchKind(mgr, emptyObjects[kind]), journals.WatchKind(mgr, emptyObjects[kind]))
 		}
 
 		err := setupIfCRDExists(mgr, kind, setup)

@@ -144,6 +144,7 @@ type Status struct {
 	Encryption         *v1alpha1.EncryptionStatus
 	ClientEncryption   v1alpha1.ClientEncryption
 	Hibernation        *v1alpha1.HibernationStatus
+	Journal            *v1alpha1.Journal
 }
 
 // Status returns the status for reading.
@@ -169,6 +170,7 @@ func (v View) Status() Status {
 			Encryption:         s.Encryption,
 			ClientEncryption:   s.ClientEncryption,
 			Hibernation:        s.Hibernation,
+			Journal:            s.Journal,
 		}
 	}
 
@@ -192,6 +194,7 @@ func (v View) Status() Status {
 		Encryption:         s.Encryption,
 		ClientEncryption:   s.ClientEncryption,
 		Hibernation:        s.Hibernation,
+		Journal:            s.Journal,
 	}
 }
 
@@ -208,6 +211,7 @@ type StatusFields struct {
 	ViewToken        *string
 	ActiveDirectory  **v1alpha1.ActiveDirectoryStatus
 	Hibernation      **v1alpha1.HibernationStatus
+	Journal          **v1alpha1.Journal
 	Diagnosis        **v1alpha1.Diagnosis
 	RefusedRequests  *[]v1alpha1.RefusedRequest
 }
@@ -229,6 +233,7 @@ func (v View) StatusFields() StatusFields {
 			ViewToken:        &s.ViewToken,
 			ActiveDirectory:  &s.ActiveDirectory,
 			Hibernation:      &s.Hibernation,
+			Journal:          &s.Journal,
 			Diagnosis:        &s.Diagnosis,
 			RefusedRequests:  &s.RefusedRequests,
 		}
@@ -248,6 +253,7 @@ func (v View) StatusFields() StatusFields {
 		ViewToken:        &s.ViewToken,
 		ActiveDirectory:  &s.ActiveDirectory,
 		Hibernation:      &s.Hibernation,
+		Journal:          &s.Journal,
 		Diagnosis:        &s.Diagnosis,
 		RefusedRequests:  &s.RefusedRequests,
 	}

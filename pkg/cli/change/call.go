@@ -23,11 +23,11 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/terminal/iostreams"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/terminal/ui"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/server/journal"
 )
 
-// FieldOwner is the field manager of the plugin's changes. Its name must not begin with kubectl, because Flux reverts
-// the changes of such managers unless Git has them too.
-const FieldOwner = "mssql-plugin"
+// FieldOwner is the field manager of the plugin's changes.
+const FieldOwner = journal.PluginManager
 
 // DryRun is the value of --dry-run.
 type DryRun string
@@ -125,6 +125,8 @@ type Call struct {
 	// gitNotices is what the plans said about the tools that manage those objects.
 	gitNotices []gitops.Notice
 	intent     intent
+	// user is the answer of [Call.WhoAmI], or nil until it has asked.
+	user *string
 	// written is what the call has written. It is read back before the verb reports success.
 	written []*writtenObject
 }
@@ -348,6 +350,8 @@ func (c *Call) sendLockedPatch(ctx context.Context, original, modified client.Ob
 	if c.DryRun == DryRunServer {
 		opts = append(opts, client.DryRunAll)
 	}
+
+	c.addNote(ctx, original, modified)
 
 	patch := client.MergeFromWithOptions(original, client.MergeFromWithOptimisticLock{})
 

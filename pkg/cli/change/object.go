@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/sha256"
 	"encoding/hex"
+	"encoding/json"
 	"fmt"
 	"regexp"
 	"strings"
@@ -70,6 +71,8 @@ func (c *Call) Create(ctx context.Context, object Object) error {
 		opts = append(opts, client.DryRunAll)
 	}
 
+	c.addNote(ctx, nil, object)
+
 	sent := copyObject(object)
 
 	err := c.Client.Create(ctx, object, opts...)
@@ -93,6 +96,8 @@ func (c *Call) Delete(ctx context.Context, object Object) error {
 	if c.Dry() {
 		return c.Client.Delete(ctx, object, client.DryRunAll)
 	}
+
+	c.NoteReason(ctx, object)
 
 	if err := c.Client.Delete(ctx, object, client.Preconditions{UID: new(object.GetUID())}); err != nil {
 		return err
@@ -143,9 +148,13 @@ func (c *Call) PatchObject(ctx context.Context, object Object, original client.O
 	return c.explainObjectError(err, object, "patch")
 }
 
-// AnnotateObject sets one annotation of a database or login, even if the object has changed since it was read.
-func (c *Call) AnnotateObject(ctx context.Context, object Object, key, value string) error {
-	body := fmt.Appendf(nil, `{"metadata":{"annotations":{%q:%q}}}`, key, value)
+// AnnotateObject sets one annotation of an object, even if the object has changed since it was read.
+func (c *Call) AnnotateObject(ctx context.Context, object client.Object, key, value string) error {
+	body, err := json.Marshal(map[string]metav1.ObjectMeta{"metadata": {Annotations: map[string]string{key: value}}})
+	if err != nil {
+		return err
+	}
+
 	return c.Client.Patch(ctx, object, client.RawPatch(types.MergePatchType, body), client.FieldOwner(FieldOwner))
 }
 

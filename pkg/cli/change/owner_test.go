@@ -10,6 +10,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/kube/factory"
 )
 
 // Flux removes what a manager whose name begins with kubectl has written beside Git.
@@ -22,7 +23,10 @@ func TestFluxLeavesWhatVerbsWrite(t *testing.T) {
 	}
 
 	db := &v1alpha1.SQLServerDatabase{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "orders"}}
-	c := change.Call{Client: fake.NewClientBuilder().WithScheme(scheme).WithReturnManagedFields().Build()}
+	c := change.Call{
+		Factory: factory.New(nil, "kubectl mssql"),
+		Client:  fake.NewClientBuilder().WithScheme(scheme).WithReturnManagedFields().Build(),
+	}
 	if err := c.Client.Create(t.Context(), db); err != nil {
 		t.Fatal(err)
 	}

@@ -33,15 +33,16 @@ func (c *Call) WhoAmI(ctx context.Context) string {
 		return ""
 	}
 
-	ctx, cancel := context.WithTimeout(ctx, whoAmITimeout)
-	defer cancel()
+	if c.user == nil {
+		ctx, cancel := context.WithTimeout(ctx, whoAmITimeout)
+		defer cancel()
 
-	var review authenticationv1.SelfSubjectReview
-	if err := c.Client.Create(ctx, &review); err != nil {
-		return ""
+		var review authenticationv1.SelfSubjectReview
+		_ = c.Client.Create(ctx, &review) // The name is empty after an error.
+		c.user = &review.Status.UserInfo.Username
 	}
 
-	return review.Status.UserInfo.Username
+	return *c.user
 }
 
 // Now returns the current time in whole seconds, the resolution of API timestamps.

@@ -3098,6 +3098,68 @@ spec:
                 required:
                 - uncheckedCount
                 type: object
+              journal:
+                description: Lasting record of changes, requests, crashes and restores.
+                properties:
+                  entries:
+                    description: The latest 30 entries of each kind, oldest first.
+                    items:
+                      properties:
+                        at:
+                          description: When it happened.
+                          format: date-time
+                          type: string
+                        by:
+                          description: User that the plugin has named, or else the field manager.
+                          type: string
+                        kind:
+                          description: spec, control (a fence, a pause, a hibernation), request, crash, start, restore, or object (a database or login).
+                          type: string
+                        new:
+                          description: Value after a change, or else what happened.
+                          type: string
+                        old:
+                          description: Value before a change.
+                          type: string
+                        reason:
+                          description: Reason that the user has given.
+                          type: string
+                        subject:
+                          description: The field, replica, request, database or login.
+                          type: string
+                      required:
+                      - at
+                      - kind
+                      - subject
+                      type: object
+                    type: array
+                    x-kubernetes-list-type: atomic
+                  generation:
+                    description: Generation of the spec that was seen last.
+                    format: int64
+                    type: integer
+                  noteDigest:
+                    description: Checksum of the plugin's note that was seen last.
+                    type: string
+                  settings:
+                    additionalProperties:
+                      properties:
+                        digest:
+                          description: Short checksum, if the text is not the whole value.
+                          type: string
+                        text:
+                          description: What may be shown of it.
+                          type: string
+                      type: object
+                    description: The spec and the controlling annotations as they were seen last. The next change is compared with them.
+                    type: object
+                  since:
+                    description: When the operator began to keep it.
+                    format: date-time
+                    type: string
+                required:
+                - since
+                type: object
               lastRequest:
                 description: Result of the newest request in the annotation kubectl-mssql.io/request.
                 properties:

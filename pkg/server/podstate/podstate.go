@@ -3,6 +3,7 @@
 package podstate
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -166,4 +167,17 @@ func Phase(pod *corev1.Pod) corev1.PodPhase {
 	}
 
 	return corev1.PodPending
+}
+
+// ExitText says how a container has ended: out of memory, by a signal, or with an exit code.
+func ExitText(exit *corev1.ContainerStateTerminated) string {
+	if exit.Reason == "OOMKilled" {
+		return "OOMKilled (raise resources.limits.memory)"
+	}
+
+	if exit.Signal != 0 {
+		return fmt.Sprintf("signal %d", exit.Signal)
+	}
+
+	return fmt.Sprintf("exit code %d", exit.ExitCode)
 }

@@ -133,6 +133,8 @@ func (o *dropOptions) dropRestoredCopy(
 		return err
 	}
 
+	o.NoteReason(ctx, object)
+
 	if err := o.Client.Delete(ctx, object, client.Preconditions{UID: &object.UID}); client.IgnoreNotFound(err) != nil {
 		return fmt.Errorf("database %s is dropped, but its object %s cannot be deleted: %w", name, object.Name, err)
 	}

@@ -61,6 +61,8 @@ func (o *dropOptions) dropKept(ctx context.Context, result *change.Result, objec
 		return err
 	}
 
+	o.NoteReason(ctx, o.Object())
+
 	progress := o.StartProgress(result)
 	defer progress.Stop()
 

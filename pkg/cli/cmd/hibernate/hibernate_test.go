@@ -172,8 +172,9 @@ func TestWake_SucceedsOnlyWhenWritesWork(t *testing.T) {
 
 			verbtest.Run(t, a, "wake", "sales", timeout).Want(t, tc.want)
 
-			if annotations := a.Get(verbtest.GroupResource, "prod", "sales").GetAnnotations(); len(annotations) > 0 {
-				t.Errorf("annotations are left: %v", annotations)
+			annotations := a.Get(verbtest.GroupResource, "prod", "sales").GetAnnotations()
+			if len(annotations) != 1 || annotations[v1alpha1.AnnotationChangeNote] == "" {
+				t.Errorf("want only the note for the history, got the annotations %v", annotations)
 			}
 		})
 	}

@@ -1,5 +1,5 @@
-// Package history implements `kubectl mssql history`, which prints the role changes of an availability group, who
-// requested them and why, how long they took, and their steps.
+// Package history implements `kubectl mssql history`, which prints what has happened to a group or an instance, who
+// asked for it and why.
 package history
 
 import (
@@ -12,16 +12,13 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	"k8s.io/apimachinery/pkg/api/meta"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	changeverb "github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/kube/factory"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/state/rolechanges"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/state/status"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/terminal/arguments"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/terminal/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/terminal/iostreams"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/terminal/ui"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
@@ -43,24 +40,28 @@ func New(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
 	o := &Options{Factory: f, Streams: s, Output: ui.NewOutput("wide")}
 	cmd := &cobra.Command{
 		Use:   "history NAME",
-		Short: "Show the role changes of an availability group: who, when, why, how long",
-		Long: `Show the latest role changes of an availability group, newest last.
+		Short: "Show changes, crashes, restores and failovers: who, when, why",
+		Long: `Show what has happened to a group or an instance, newest last. The record outlives events and pods.
 
-TOOK is the time from the start of the role change until the new primary was online. LOSS shows whether
-commits may have been lost; only a forced failover can lose any, requested by a user or allowed by the spec.
+The first table has the changes of the spec with their old and new values, fences, pauses, requests, crashes,
+starts and restores, and the plugin's changes of databases and logins. BY is the plugin's user, or else the field
+manager, such as kustomize-controller. Values that may hold a secret are not recorded.
+
+The second table has the role changes of a group. TOOK is the time until the new primary was online. LOSS shows
+whether commits may have been lost; only a forced failover can lose any, requested by a user or allowed by the spec.
 It covers the databases of the group. Any other stays on the old primary.
 
 Below the role changes stand the latest outages: from when the operator noticed that commits failed until they
 worked again. An outage may begin long before a role change, end after it, or have none.`,
-		Example: fmt.Sprintf(`  # the last ten changes
+		Example: fmt.Sprintf(`  # what happened last night
   %[1]s history demo
 
-  # with the steps of each
+  # with the steps of each role change
   %[1]s history demo -v
 
-  # how long the latest one took
+  # how long the latest role change took
   %[1]s history demo -o jsonpath='{.items[0].tookSeconds}'`, f.Name()),
-		Args: arguments.OneName("availability group"),
+		Args: arguments.OneName("availability group or instance"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			o.Name = args[0]
 			return o.Run(cmd.Context())
@@ -72,44 +73,25 @@ worked again. An outage may begin long before a role change, end after it, or ha
 	return cmd
 }
 
-// Run reads the group and prints its history.
+// Run reads the group or instance, and prints its history.
 func (o *Options) Run(ctx context.Context) error {
 	if err := o.Output.Validate(); err != nil {
-		return err
-	}
-
-	c, err := o.Factory.Client()
-	if err != nil {
-		return err
-	}
-
-	namespace, _, err := o.Factory.Namespace()
-	if err != nil {
 		return err
 	}
 
 	ctx, cancel := context.WithTimeout(ctx, 15*time.Second)
 	defer cancel()
 
-	var group v1alpha1.SQLServerAvailabilityGroup
-	if err := c.Get(ctx, client.ObjectKey{Namespace: namespace, Name: o.Name}, &group); err != nil {
-		switch {
-		case meta.IsNoMatchError(err):
-			return exit.Errorf(exit.NotFound, o.Factory.Program().In("").Install(),
-				"the operator is not installed in this cluster")
-		case apierrors.IsNotFound(err):
-			return exit.Errorf(exit.NotFound, o.Factory.Program().Command("list")+" shows all groups and instances",
-				"there is no availability group %s in namespace %s", o.Name, namespace)
-		}
-
-		return fmt.Errorf("read the availability group %s: %w", o.Name, err)
+	call := changeverb.Call{Factory: o.Factory, Streams: o.Streams, Name: o.Name}
+	if err := call.LoadAny(ctx); err != nil {
+		return err
 	}
 
-	document := rolechanges.Build(&group)
+	document := rolechanges.Build(call.View)
 	if !o.Output.IsText() {
 		var names []string
-		for _, change := range document.Items {
-			names = append(names, fmt.Sprintf("%d", change.Epoch))
+		for _, item := range document.Items {
+			names = append(names, fmt.Sprintf("%d", item.Epoch))
 		}
 
 		// false asks for an indented document. names are the lines of -o name.
@@ -119,12 +101,12 @@ func (o *Options) Run(ctx context.Context) error {
 	return o.printText(o.Streams.Out, document)
 }
 
-// printText prints the role changes, as a table or with their steps, and then the outages.
+// printText prints the journal, the role changes, as a table or with their steps, and then the outages.
 func (o *Options) printText(w io.Writer, document rolechanges.Document) error {
 	streams := o.Streams
-	if len(document.Items)+len(document.Outages) == 0 {
-		fmt.Fprintf(streams.ErrOut, "No role changes of %s are recorded.\n", document.Name)
-		return nil
+	if document.JournalSince == nil {
+		fmt.Fprintf(streams.ErrOut, "Changes and crashes of %s are not recorded. That takes a running operator and "+
+			"CRDs of this release.\n", document.Name)
 	}
 
 	width := streams.Width
@@ -137,9 +119,18 @@ func (o *Options) printText(w io.Writer, document rolechanges.Document) error {
 	}
 
 	var b strings.Builder
-	if !o.Verbose {
+	b.WriteString(formatJournal(document, width))
+
+	switch {
+	case len(document.Items) == 0 && document.Kind == rolechanges.GroupKind:
+		fmt.Fprintf(streams.ErrOut, "No role changes of %s are recorded.\n", document.Name)
+	case len(document.Items) > 0 && !o.Verbose:
+		if b.Len() > 0 {
+			b.WriteString("\n")
+		}
+
 		b.WriteString(formatChanges(document.Items, width, paint))
-	} else {
+	default:
 		for _, change := range slices.Backward(document.Items) {
 			o.writeChangeWithSteps(&b, change, paint)
 		}

@@ -232,3 +232,29 @@ func TestErrors_HaveTheirCodes(t *testing.T) {
 		t.Errorf("an empty history says %q", errOut)
 	}
 }
+
+func TestAnInstance_HasAHistory(t *testing.T) {
+	t.Parallel()
+
+	at := metav1.NewTime(time.Date(2026, 8, 22, 3, 0, 0, 0, time.UTC))
+	instance := &v1alpha1.SQLServerInstance{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "one"}}
+	instance.Status.Journal = &v1alpha1.Journal{Since: at, Entries: []v1alpha1.JournalEntry{
+		{At: at, Kind: "spec", Subject: "spec.image", Old: "a", New: "b", By: "dba", Reason: "CHG-1\x1b[2J"},
+		{At: at, Kind: "spec", Subject: "spec.additionalEnvVars", Old: "[TZ]", New: "[TZ]", By: "flux"},
+		{At: at, Kind: "control", Subject: "pause", Old: "on"},
+		{At: at, Kind: "crash", Subject: "one-0", New: "exit code 137"},
+	}}
+	a := clitest.Start(t)
+	a.Add(t, instance)
+
+	const want = `  WHEN                  KIND     BY    WHAT
+  2026-08-22T03:00:00Z  spec     dba   spec.image: a -> b (reason: CHG-1\x1b[2J)
+  2026-08-22T03:00:00Z  spec     flux  spec.additionalEnvVars: changed [TZ]
+  2026-08-22T03:00:00Z  control  -     pause: off
+  2026-08-22T03:00:00Z  crash    -     one-0: exit code 137
+  Recorded since 2026-08-22T03:00:00Z; the latest 30 entries of each kind are kept.
+`
+	if out, errOut, err := run(t, a, 120, "one"); out != want || errOut != "" || err != nil {
+		t.Errorf("got %v, %q and\n%s", err, errOut, out)
+	}
+}

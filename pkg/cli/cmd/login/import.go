@@ -126,6 +126,7 @@ func (o *importOptions) run(ctx context.Context, result *change.Result) error {
 	}
 
 	result.Plan = plan.Lines
+	o.NoteReason(ctx, o.Object())
 
 	return o.importLogins(ctx, result, steps)
 }

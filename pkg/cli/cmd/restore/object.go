@@ -147,7 +147,7 @@ func (r *restore) desiredObject(
 	return database, nil
 }
 
-// setRestoreFrom writes this call's restore into the spec, and its --at and --reason into the annotations.
+// setRestoreFrom writes this call's restore into the spec, and its --at into an annotation.
 func (r *restore) setRestoreFrom(database *v1alpha1.SQLServerDatabase) {
 	database.Spec.ImportFrom = nil // an earlier import has ended, and the spec cannot have both
 	database.Spec.RestoreFrom = &v1alpha1.DatabaseRestoreFrom{
@@ -157,12 +157,6 @@ func (r *restore) setRestoreFrom(database *v1alpha1.SQLServerDatabase) {
 		Archive:     r.archive,
 	}
 	metav1.SetMetaDataAnnotation(&database.ObjectMeta, annotationTypedAt, cmp.Or(r.at, "latest"))
-
-	delete(database.Annotations, annotationReason)
-
-	if r.Reason != "" {
-		database.Annotations[annotationReason] = r.Reason
-	}
 }
 
 // writeObject sends the restore to the API server. It creates the desired SQLServerDatabase if existing is nil, and

@@ -22,8 +22,6 @@ const (
 	// annotationTypedAt holds --at as it was typed, so that the same command finds its restore again although
 	// "10m ago" has moved.
 	annotationTypedAt = v1alpha1.Group + "/restore-at"
-	// annotationReason holds --reason.
-	annotationReason = v1alpha1.Group + "/restore-reason"
 )
 
 // request is the value of the field "request" in the command's JSON or YAML result.

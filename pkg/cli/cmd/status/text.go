@@ -90,6 +90,7 @@ func writeGroupText(w io.Writer, streams *iostreams.IOStreams, doc status.Docume
 	printer.printRestore(doc.Restore)
 	printer.printRunningWork(doc.DistinctWork())
 	printer.printImports(doc.Imports)
+	printer.printRecentCrashes(doc.RecentCrashes, doc.Name)
 	printer.printPasswordRotation(doc.PasswordRotation)
 
 	if !isBrief {

@@ -25,6 +25,7 @@ func (t *textPrinter) printInstance(doc status.InstanceDocument) {
 	t.printRestore(doc.Restore)
 	t.printRunningWork(doc.WithoutStalled(doc.Running))
 	t.printImports(doc.Imports)
+	t.printRecentCrashes(doc.RecentCrashes, doc.Name)
 	t.printPasswordRotation(doc.PasswordRotation)
 	t.printKeytab(doc.KeyVersions, doc.KeyVersionZero)
 

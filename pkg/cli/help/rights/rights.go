@@ -227,3 +227,8 @@ func readGroup(verbs ...string) Rule {
 func readInstance(verbs ...string) Rule {
 	return rule("read the instance", v1alpha1.Group, instances, InNamespace, verbs...)
 }
+
+// reasonRule is for a verb that patches an object only to record --reason.
+func reasonRule(resource string) Rule {
+	return optional(rule("record --reason", v1alpha1.Group, resource, InNamespace, "patch"))
+}

@@ -106,7 +106,7 @@ func needsByVerb() map[string]Need {
 					"coordination.k8s.io", "leases", InCluster, "get")),
 			},
 		},
-		"history": {Level: View, Rules: []Rule{readGroup("get")}},
+		"history": {Level: View, Rules: []Rule{readGroup("get"), optional(readInstance("get"))}},
 		"events": {
 			Level: View,
 			Rules: []Rule{
@@ -218,6 +218,7 @@ func needsByVerb() map[string]Need {
 				optional(readInstance("get")),
 				rule("delete the object of the import",
 					v1alpha1.Group, databases, InNamespace, "get", "list", "delete"),
+				reasonRule(databases),
 			},
 		},
 		"database drop": {
@@ -227,6 +228,7 @@ func needsByVerb() map[string]Need {
 				readGroup("get"),
 				optional(readInstance("get")),
 				rule("delete the object of the copy", v1alpha1.Group, databases, InNamespace, "list", "delete"),
+				reasonRule(databases), reasonRule(groups), reasonRule(instances),
 				optional(rule("find a database that restore --replace has kept", "", "pods/proxy", InNamespace, "get")),
 				rule("read the password of sa", "", "secrets", InNamespace, "get"),
 				findSidecarsRule(), serverCARule(),
@@ -276,6 +278,7 @@ func needsByVerb() map[string]Need {
 				laterPrimaryRule(),
 				readGroup("get"),
 				optional(readInstance("get")),
+				reasonRule(groups), reasonRule(instances),
 				rule("read the password of sa; not needed with --target-login", "", "secrets", InNamespace, "get"),
 				findSidecarsRule(), serverCARule(),
 				rule("connect to the servers", "", "pods/portforward", InNamespace, "create"),

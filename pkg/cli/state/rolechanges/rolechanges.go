@@ -1,15 +1,20 @@
-// Package rolechanges builds the history of an availability group, for the verb history and the
+// Package rolechanges builds the history of an availability group or an instance, for the verb history and the
 // dashboard. It prints nothing.
 package rolechanges
 
 import (
+	"slices"
 	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/terminal/cmdline"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
+
+// GroupKind is the kind of a group's document.
+const GroupKind = "AvailabilityGroupHistory"
 
 // Document is the machine-readable history, newest first.
 type Document struct {
@@ -23,6 +28,9 @@ type Document struct {
 	Outages []Outage `json:"outages"`
 	// Hibernation is the latest one, which is not among the outages. It is absent if the group never hibernated.
 	Hibernation *v1alpha1.HibernationStatus `json:"hibernation,omitempty"`
+	// Journal has the changes, requests, crashes and restores. JournalSince is absent until an operator keeps it.
+	Journal      []v1alpha1.JournalEntry `json:"journal"`
+	JournalSince *time.Time              `json:"journalSince,omitempty"`
 }
 
 // Outage is one such period.
@@ -63,18 +71,32 @@ type Step struct {
 	What         string    `json:"what"`
 }
 
-// Build returns the history of a group from its status.
-func Build(group *v1alpha1.SQLServerAvailabilityGroup) Document {
+// Build returns the history of a server from its status. An instance has neither role changes nor outages.
+func Build(view server.View) Document {
 	document := Document{
 		APIVersion:  cmdline.APIVersion,
-		Kind:        "AvailabilityGroupHistory",
-		Namespace:   group.Namespace,
-		Name:        group.Name,
-		Primary:     group.Status.PrimaryReplica,
+		Kind:        "InstanceHistory",
+		Namespace:   view.Meta().Namespace,
+		Name:        view.Meta().Name,
 		Items:       []Change{},
 		Outages:     []Outage{},
-		Hibernation: group.Status.Hibernation,
+		Hibernation: view.Status().Hibernation,
+		Journal:     []v1alpha1.JournalEntry{},
 	}
+	document.Primary, _ = view.PrimaryAndEpoch()
+
+	if journal := view.Status().Journal; journal != nil {
+		document.JournalSince = humanize.Instant(journal.Since.Time)
+		document.Journal = append(document.Journal, journal.Entries...)
+		slices.Reverse(document.Journal)
+	}
+
+	group := view.Group
+	if group == nil {
+		return document
+	}
+
+	document.Kind = GroupKind
 	for _, recorded := range group.Status.Outages {
 		outage := Outage{Started: recorded.StartedAt.UTC(), Cause: recorded.Cause}
 		if recorded.EndedAt != nil {

@@ -9,6 +9,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/server/diagnosis"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/server/journal"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
@@ -100,6 +101,8 @@ type Features struct {
 	KeyVersionZero []string `json:"keyVersionZero,omitempty"`
 	// PasswordRotation is absent unless a new password of the operator's login has yet to reach a server.
 	PasswordRotation *v1alpha1.PasswordRotationStatus `json:"passwordRotation,omitempty"`
+	// RecentCrashes lists the crashes of the last 24 hours, oldest first. It is absent if none is recorded.
+	RecentCrashes []v1alpha1.JournalEntry `json:"recentCrashes,omitempty"`
 }
 
 // Activity describes the work in progress on a server, and which spec the operator has processed.
@@ -200,6 +203,7 @@ func (p commonParts) copyFromInput(kind string, view server.View, in CommonInput
 	p.Paused = pauseOf(view)
 	p.Hibernation = hibernationOf(view, in.Self)
 	p.PasswordRotation = status.PasswordRotation
+	p.RecentCrashes = journal.CrashesSince(status.Journal, in.Now.Add(-24*time.Hour))
 	p.Restore = status.Restore
 	p.ObservedGeneration = status.ObservedGeneration
 	p.change = p.Hibernation.addTo(unfinishedChange(view))

@@ -356,7 +356,7 @@ func isCreateCommand(cmd *cobra.Command) bool {
 // kindsOf returns whether a verb's NAME can only be a group, or an instance too.
 func kindsOf(cmd *cobra.Command) Kinds {
 	switch cmd.Name() {
-	case "failover", "switchover", "history", "cancel", "scale", "reinit":
+	case "failover", "switchover", "cancel", "scale", "reinit":
 		return Groups
 	}
 

@@ -14,6 +14,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/state/status"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/web"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/web/chart"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
@@ -91,7 +92,7 @@ func View(facts Facts, target web.Target, now time.Time) (web.View, error) {
 
 // addGroupHistory adds a group's role changes, its outages, and the time line of its primaries to the page.
 func (d *data) addGroupHistory(group *v1alpha1.SQLServerAvailabilityGroup, now time.Time) {
-	history := rolechanges.Build(group)
+	history := rolechanges.Build(server.Of(group))
 	for _, c := range history.Items {
 		d.Changes = append(d.Changes, newChange(c, now.Location()))
 	}

@@ -14,6 +14,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/server/diagnosis"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/server/podstate"
 )
 
 // newTrouble returns the finding of a fault that keeps a pod from running.
@@ -288,7 +289,7 @@ func explainFailedStart(pod *corev1.Pod, exit *corev1.ContainerStateTerminated) 
 	default:
 		lines, nodeProblem := readLastWords(exit.Message)
 
-		trouble.Error = cmp.Or(withSentence(causeIn(lines), nodeProblem), exitText(exit))
+		trouble.Error = cmp.Or(withSentence(causeIn(lines), nodeProblem), podstate.ExitText(exit))
 		if remedy := remedyFor(lines); remedy != "" {
 			trouble.Steps = []advice.Step{advice.Do(remedy, "")}
 		}
@@ -336,20 +337,7 @@ func imageOfContainer(pod *corev1.Pod, container string) string {
 
 // DescribeExit says how a container has ended, and quotes the end of its log, which need not show the cause.
 func DescribeExit(exit *corev1.ContainerStateTerminated) string {
-	return exitText(exit) + ". Last output: " + explainExit(exit.Message)
-}
-
-// exitText says how a container has ended: out of memory, by a signal, or with an exit code.
-func exitText(exit *corev1.ContainerStateTerminated) string {
-	if exit.Reason == "OOMKilled" {
-		return "OOMKilled (raise resources.limits.memory)"
-	}
-
-	if exit.Signal != 0 {
-		return fmt.Sprintf("signal %d", exit.Signal)
-	}
-
-	return fmt.Sprintf("exit code %d", exit.ExitCode)
+	return podstate.ExitText(exit) + ". Last output: " + explainExit(exit.Message)
 }
 
 // SchedulerTimeout is how long a scheduler may take to look at a pod before the status names it.

@@ -74,5 +74,5 @@ func sidecarFailure(status corev1.ContainerStatus, now time.Time) string {
 		return "has exceeded its memory limit"
 	}
 
-	return "has ended with " + exitText(exit)
+	return "has ended with " + podstate.ExitText(exit)
 }
