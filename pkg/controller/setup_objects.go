@@ -13,9 +13,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/database"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/declared"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/journaling"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/login"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/phases/secrets"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/recorder"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
 )
 
@@ -27,7 +27,7 @@ const crdRecheck = 15 * time.Second
 func setupDatabasesAndLogins(mgr ctrl.Manager, tasks agops.Tasks, clk clock.Clock, areGroupsWaiting func() bool,
 	changes *declared.ServerWatch,
 ) error {
-	events := mgr.GetEventRecorder(eventSource)
+	recorder := mgr.GetEventRecorder(eventSource)
 	// After a start of the operator, groups get their first pass before databases and logins that need nothing.
 	start := &declared.Start{Clock: clk, AreGroupsWaiting: areGroupsWaiting}
 
@@ -37,7 +37,7 @@ func setupDatabasesAndLogins(mgr ctrl.Manager, tasks agops.Tasks, clk clock.Cloc
 			Live:     mgr.GetAPIReader(),
 			Tasks:    tasks,
 			Clock:    clk,
-			Recorder: events,
+			Recorder: recorder,
 			Start:    start,
 			Changes:  changes,
 		},
@@ -46,7 +46,7 @@ func setupDatabasesAndLogins(mgr ctrl.Manager, tasks agops.Tasks, clk clock.Cloc
 			Live:        mgr.GetAPIReader(),
 			Tasks:       tasks,
 			Clock:       clk,
-			Recorder:    events,
+			Recorder:    recorder,
 			Start:       start,
 			Changes:     changes,
 			NewPassword: secrets.NewPassword,
@@ -62,7 +62,7 @@ func setupDatabasesAndLogins(mgr ctrl.Manager, tasks agops.Tasks, clk clock.Cloc
 		return err
 	}
 
-	journals := &recorder.Reconciler{Client: mgr.GetClient(), Live: mgr.GetAPIReader(), Clock: clk}
+	journals := &journaling.Reconciler{Client: mgr.GetClient(), Live: mgr.GetAPIReader(), Clock: clk}
 	if err := journals.SetupWithManager(mgr); err != nil {
 		return err
 	}

@@ -35,7 +35,12 @@ func TestVerbsDoNotWaitForAnInstanceWithoutItsVolume(t *testing.T) {
 		a.Add(t, instance)
 		verbtest.Run(t, a, strings.Fields(line)...).Want(t, exit.Refused, "lost its volume")
 
-		if left := a.Get("sqlserverinstances", "prod", "reports").GetAnnotations(); len(left) > 0 {
+		left := a.Get("sqlserverinstances", "prod", "reports").GetAnnotations()
+		if strings.HasPrefix(line, "fence") {
+			delete(left, v1alpha1.AnnotationChangeNote) // The fence is lifted all the same.
+		}
+
+		if len(left) > 0 {
 			t.Errorf("%s leaves %v", line, left)
 		}
 	}

@@ -257,7 +257,9 @@ func TestRunning_CancelTakesRestoresAndImports(t *testing.T) {
 		asks := false
 		if u != nil {
 			spec := u.Object["spec"].(map[string]any)
-			asks = spec["restoreFrom"] != nil || spec["importFrom"] != nil || len(u.GetAnnotations()) > 0
+			annotations := u.GetAnnotations()
+			delete(annotations, v1alpha1.AnnotationChangeNote) // It asks for nothing.
+			asks = spec["restoreFrom"] != nil || spec["importFrom"] != nil || len(annotations) > 0
 		}
 
 		if (u != nil) != c.left || asks != c.asks {

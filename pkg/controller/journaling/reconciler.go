@@ -1,6 +1,6 @@
-// Package recorder writes status.journal of groups and instances. It is a reconciler of its own, so that it cannot
+// Package journaling writes status.journal of groups and instances. It is a reconciler of its own, so that it cannot
 // delay a failover. Package journal decides what is written.
-package recorder
+package journaling
 
 import (
 	"context"
