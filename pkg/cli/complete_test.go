@@ -117,8 +117,8 @@ func TestCompletion_OfEachWord(t *testing.T) {
 		},
 		{name: "names that begin so", words: []string{"status", "o"}, want: []string{"one\tinstance, running"}},
 		{
-			name:  "history is of groups only",
-			words: []string{"history", ""},
+			name:  "scale is of groups only",
+			words: []string{"scale", ""},
 			want:  []string{"demo\tgroup, healthy, primary demo-0"},
 		},
 		{name: "a second name is not offered", words: []string{"status", "demo", ""}, want: nil},

@@ -26,6 +26,7 @@ var operatorPackages = siblings{
 	"restoretest":   {"infra"},
 	"database":      {"declared", "phases"},
 	"login":         {"declared"},
+	"journaling":    {"declared", "infra"},
 }
 
 func TestController_PackagesImportOnlyWhatTheirRowAllows(t *testing.T) {
