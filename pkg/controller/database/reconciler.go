@@ -43,6 +43,8 @@ type Reconciler struct {
 	// Start and Changes may be nil.
 	Start   *declared.Start
 	Changes *declared.ServerWatch
+
+	turns declared.Turns
 }
 
 func newList() client.ObjectList { return &v1alpha1.SQLServerDatabaseList{} }
@@ -51,13 +53,14 @@ func newList() client.ObjectList { return &v1alpha1.SQLServerDatabaseList{} }
 func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
 	return declared.NewControllerBuilder(mgr, &v1alpha1.SQLServerDatabase{}, newList).
 		WatchesRawSource(r.Changes.Source(r.Client, newList)).
+		WatchesRawSource(r.turns.Source()).
 		Complete(leader.OnlyWhileLeading(r))
 }
 
 // Reconcile runs one pass over one database.
 func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Result, error) {
 	return declared.Reconcile(
-		ctx, r.Client, req, &v1alpha1.SQLServerDatabase{}, newList(), r.reconcileDatabase, r.finalizeDatabase,
+		ctx, r.Client, &r.turns, req, &v1alpha1.SQLServerDatabase{}, newList(), r.reconcileDatabase, r.finalizeDatabase,
 	)
 }
 
@@ -100,7 +103,31 @@ func (r *Reconciler) reconcileDatabase(
 		return r.reconcileInit(ctx, db, server, request)
 	}
 
+	// Routine checks take turns, so they use one of the instance manager's two places. Other work does not wait here.
+	if isUrgent := false; canCheckWait(db, server) && !server.TakeTurn(isUrgent) {
+		return declared.IdleDelay, nil
+	}
+
 	return r.writeOutcome(ctx, db, server, r.ensureDatabase(ctx, db, server))
+}
+
+// canCheckWait reports whether the check of a database is routine: it exists, it asks for nothing, and neither its own
+// status nor that of its server shows a fault of it.
+func canCheckWait(db *v1alpha1.SQLServerDatabase, server declared.Server) bool {
+	isThisDatabase := func(d v1alpha1.UnavailableDatabase) bool { return strings.EqualFold(d.Name, db.DatabaseName()) }
+
+	isUnavailable := server.WhyUnavailable != "" || slices.ContainsFunc(server.UnavailableDatabases(), isThisDatabase)
+	if isUnavailable || !declared.IsUnchanged(db) || server.IsCheckDue() {
+		return false
+	}
+
+	isComplete := !isMissingOnSomeReplica(server, db.DatabaseName()) || staysOutsideOnPurpose(server, db)
+
+	// Joining is also the reason after a new primary has turned a check away.
+	ready := storedReadyCondition(db)
+	hasFault := ready.Status == metav1.ConditionFalse && ready.Reason != v1alpha1.ReasonJoining
+
+	return db.Status.Found && isComplete && !hasFault
 }
 
 // outcomeIfBlocked returns an outcome and true if the object cannot send a task now, because an older object declares

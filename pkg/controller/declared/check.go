@@ -12,7 +12,8 @@ import (
 
 // requestedCheck is the state of the request in [v1alpha1.AnnotationCheck] during one pass.
 type requestedCheck struct {
-	id        string
+	id string
+	// isRunning is also true while the check waits for its turn.
 	isRunning bool
 }
 
@@ -34,14 +35,11 @@ func (s Server) SendCheck(
 	idSuffix string,
 	task ag.Task,
 ) (ag.TaskAnswer, error) {
-	if s.check == nil {
-		return s.SendTask(ctx, sender, object, idSuffix, task)
+	if s.check != nil {
+		idSuffix += "/" + s.check.id
 	}
 
-	answer, err := s.SendTask(ctx, sender, object, idSuffix+"/"+s.check.id, task)
-	s.check.isRunning = err == nil && answer.State == ag.TaskRunning
-
-	return answer, err
+	return s.turn.await(ctx, func() (ag.TaskAnswer, error) { return s.SendTask(ctx, sender, object, idSuffix, task) })
 }
 
 // writeAnswer shows in the annotations that the check is running, or has ended. The status must be written first.

@@ -69,11 +69,15 @@ func Reconcile[T interface {
 }](
 	ctx context.Context,
 	c client.Client,
+	turns *Turns,
 	req ctrl.Request,
 	object T,
 	namespaceObjects client.ObjectList,
 	reconcileObject, finalize Step[T],
 ) (ctrl.Result, error) {
+	turn := &turn{turns: turns, object: req}
+	defer turn.end()
+
 	if err := c.Get(ctx, req.NamespacedName, object); err != nil {
 		return ctrl.Result{}, client.IgnoreNotFound(err)
 	}
@@ -93,6 +97,7 @@ func Reconcile[T interface {
 	}
 
 	duplicates := findDuplicates(object, namespaceObjects)
+	target.turn = turn
 	target.OlderDuplicate = findOlder(object, duplicates)
 
 	original := object.DeepCopy()
@@ -144,6 +149,7 @@ func Reconcile[T interface {
 	}
 
 	if err == nil && target.check != nil {
+		target.check.isRunning = turn.isCheckRunning || turn.isAwaited
 		if err = target.check.writeAnswer(ctx, c, object.DeepCopy(), object); apierrors.IsConflict(err) {
 			return ctrl.Result{RequeueAfter: minRetryDelay}, nil
 		}

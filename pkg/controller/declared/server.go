@@ -36,6 +36,8 @@ type Server struct {
 
 	// check is nil unless the object of this pass asks for a check.
 	check *requestedCheck
+	// turn is nil outside a pass of Reconcile.
+	turn *turn
 }
 
 // FindServer returns the group or instance with the given name, and the address of its primary. A server that is
@@ -142,6 +144,21 @@ func (s Server) whyNoTasks() string {
 
 // affectsDeclaredObjects reports whether an update of a group or an instance may affect its databases and logins.
 func affectsDeclaredObjects(e event.UpdateEvent) bool {
+	before := server.Of(e.ObjectOld).Group
+	after := server.Of(e.ObjectNew).Group
+	if isAffected := affectsLogins(e); isAffected || after == nil {
+		return isAffected
+	}
+
+	// The configuration sequence number changes when a database is added to the group or removed from it.
+	return primarySequenceNumber(before) != primarySequenceNumber(after) ||
+		MissingPasswordsMessage(before) != MissingPasswordsMessage(after)
+}
+
+// affectsLogins reports whether an update of a group or an instance may affect its logins. The sequence number does not
+// count, because it also changes whenever a secondary leaves or returns. ServerWatch reports a database that comes or
+// goes.
+func affectsLogins(e event.UpdateEvent) bool {
 	before := server.Of(e.ObjectOld)
 	after := server.Of(e.ObjectNew)
 	if before.Meta().Generation != after.Meta().Generation ||
@@ -165,13 +182,9 @@ func affectsDeclaredObjects(e event.UpdateEvent) bool {
 	_, oldEpoch := before.PrimaryAndEpoch()
 	_, newEpoch := after.PrimaryAndEpoch()
 	primaryChanged := oldGroup.Status.PrimaryReplica != newGroup.Status.PrimaryReplica || oldEpoch != newEpoch
-	// The configuration sequence number changes when a database is added to the group or removed from it.
-	databasesChanged := !equality.Semantic.DeepEqual(
-		oldGroup.Status.OutsideDatabases, newGroup.Status.OutsideDatabases,
-	) ||
-		primarySequenceNumber(oldGroup) != primarySequenceNumber(newGroup)
 
-	return primaryChanged || databasesChanged || MissingPasswordsMessage(oldGroup) != MissingPasswordsMessage(newGroup)
+	return primaryChanged ||
+		!equality.Semantic.DeepEqual(oldGroup.Status.OutsideDatabases, newGroup.Status.OutsideDatabases)
 }
 
 // MissingPasswordsMessage returns the message of the group's condition that says which replicas may lack the password

@@ -77,3 +77,25 @@ func TestConcerns_ADatabaseThatLeavesTheGroup(t *testing.T) {
 		})
 	}
 }
+
+// The sequence number also changes when a secondary restarts.
+func TestServerChanges_ASequenceNumberConcernsDatabasesButNoLogins(t *testing.T) {
+	t.Parallel()
+
+	before := &v1alpha1.SQLServerAvailabilityGroup{}
+	before.Status.PrimaryReplica = "demo-0"
+	before.Status.ReplicaStatuses = []v1alpha1.ReplicaStatus{{Name: "demo-0", SequenceNumber: 7}}
+	after := before.DeepCopy()
+	after.Status.ReplicaStatuses[0].SequenceNumber++
+
+	update := event.UpdateEvent{ObjectOld: before, ObjectNew: after}
+	forLogins := serverChangesFor(&v1alpha1.SQLServerLogin{})
+
+	if forLogins.Update(update) || !serverChangesFor(&v1alpha1.SQLServerDatabase{}).Update(update) {
+		t.Error("logins are checked, or databases are not")
+	}
+
+	if after.Status.PrimaryReplica = "demo-1"; !forLogins.Update(update) {
+		t.Error("logins are not checked on a new primary")
+	}
+}

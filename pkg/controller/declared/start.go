@@ -73,10 +73,13 @@ func isSettled(object Object, server Server) bool {
 // wasReadyAndIsUnchanged reports whether an object was ready when it was last checked, and asks for nothing new.
 func wasReadyAndIsUnchanged(object Object) bool {
 	ready := StoredReady(object, metav1.Condition{})
-	request, err := PendingRequest(object)
+	return ready.Status == metav1.ConditionTrue && IsUnchanged(object)
+}
 
-	wasReady := ready.Status == metav1.ConditionTrue && ready.ObservedGeneration == object.GetGeneration()
+// IsUnchanged reports whether the status is of the object's present spec, and the object asks for nothing new.
+func IsUnchanged(object Object) bool {
+	request, err := PendingRequest(object)
 	hasWork := request != nil || err != nil || object.Declaration().Unfinished
 
-	return wasReady && !hasWork
+	return StoredReady(object, metav1.Condition{}).ObservedGeneration == object.GetGeneration() && !hasWork
 }

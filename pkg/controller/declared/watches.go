@@ -43,20 +43,25 @@ func NewControllerBuilder(mgr ctrl.Manager, object Object, newList func() client
 		return requestsForServer(ctx, mgr.GetClient(), newList(), key)
 	})
 
+	affected := builder.WithPredicates(serverChangesFor(object))
+
 	return ctrl.NewControllerManagedBy(mgr).
 		Named(kindName).
 		For(object, builder.WithPredicates(predicate.Or[client.Object](
 			predicate.GenerationChangedPredicate{}, predicate.AnnotationChangedPredicate{},
 		))).
-		Watches(
-			&v1alpha1.SQLServerAvailabilityGroup{},
-			enqueueObjectsOfServer,
-			builder.WithPredicates(predicate.Funcs{UpdateFunc: affectsDeclaredObjects}),
-		).
-		Watches(&v1alpha1.SQLServerInstance{}, enqueueObjectsOfServer, builder.WithPredicates(predicate.Funcs{
-			UpdateFunc: affectsDeclaredObjects,
-		})).
+		Watches(&v1alpha1.SQLServerAvailabilityGroup{}, enqueueObjectsOfServer, affected).
+		Watches(&v1alpha1.SQLServerInstance{}, enqueueObjectsOfServer, affected).
 		WithOptions(controllerOptions())
+}
+
+// serverChangesFor passes the events of a server after which all its objects of one kind are checked.
+func serverChangesFor(kind Object) predicate.Funcs {
+	if _, isLogin := kind.(*v1alpha1.SQLServerLogin); isLogin {
+		return predicate.Funcs{UpdateFunc: affectsLogins}
+	}
+
+	return predicate.Funcs{UpdateFunc: affectsDeclaredObjects}
 }
 
 // NewServerControllerBuilder returns a controller builder for a feature that is declared in the spec of a group or

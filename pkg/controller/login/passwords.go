@@ -66,15 +66,16 @@ func (p passwordState) mustWaitFor(replicas []string) bool {
 // password for a rotate request. A non-nil problem is the condition Ready for a fault that a user must fix.
 func (r *Reconciler) loadPasswords(
 	ctx context.Context,
+	from client.Reader,
 	login *v1alpha1.SQLServerLogin,
 	request *v1alpha1.Request,
 ) (passwords passwordState, problem *metav1.Condition, err error) {
-	passwords.connection, problem, err = r.loadConnectionSecret(ctx, login)
+	passwords.connection, problem, err = r.loadConnectionSecret(ctx, from, login)
 	if err != nil || problem != nil || login.IsWindows() {
 		return passwords, problem, err
 	}
 
-	secret, problem, err := r.loadPasswordSecret(ctx, login, passwords.connection)
+	secret, problem, err := r.loadPasswordSecret(ctx, from, login, passwords.connection)
 	if err != nil || problem != nil {
 		return passwords, problem, err
 	}
@@ -146,12 +147,13 @@ func (p passwordState) withWanted(current ag.Password, secret *corev1.Secret, is
 // non-nil problem says why the login cannot use it. connection can be nil.
 func (r *Reconciler) loadPasswordSecret(
 	ctx context.Context,
+	from client.Reader,
 	login *v1alpha1.SQLServerLogin,
 	connection *corev1.Secret,
 ) (secret *corev1.Secret, problem *metav1.Condition, err error) {
 	name, _, isGenerated := login.PasswordSecret()
 
-	secret, err = r.readSecret(ctx, login, name)
+	secret, err = readSecret(ctx, from, login, name)
 	switch {
 	case err != nil:
 		return nil, nil, err

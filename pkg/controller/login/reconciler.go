@@ -63,6 +63,7 @@ type Reconciler struct {
 	NewPassword func() (string, error)
 
 	userSecrets secretWatch
+	turns       declared.Turns
 }
 
 func newList() client.ObjectList { return &v1alpha1.SQLServerLoginList{} }
@@ -74,6 +75,7 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
 		Watches(&corev1.ConfigMap{}, handler.EnqueueRequestsFromMapFunc(r.loginsOfAuthority)).
 		WatchesRawSource(r.userSecrets.asSource(r.Live)).
 		WatchesRawSource(r.Changes.Source(r.Client, newList)).
+		WatchesRawSource(r.turns.Source()).
 		Complete(leader.OnlyWhileLeading(r))
 }
 
@@ -89,19 +91,24 @@ func loginOfSecret(_ context.Context, o client.Object) []reconcile.Request {
 
 // Reconcile runs one pass over one login.
 func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Result, error) {
-	r.userSecrets.stopWatching(req.NamespacedName)
+	watched := r.userSecrets.stopWatching(req.NamespacedName)
+	reconcileLogin := func(ctx context.Context, l *v1alpha1.SQLServerLogin, s declared.Server) (time.Duration, error) {
+		return r.reconcileLogin(ctx, l, s, watched)
+	}
 
 	return declared.Reconcile(
-		ctx, r.Client, req, &v1alpha1.SQLServerLogin{}, newList(), r.reconcileLogin, r.finalizeLogin,
+		ctx, r.Client, &r.turns, req, &v1alpha1.SQLServerLogin{}, newList(), reconcileLogin, r.finalizeLogin,
 	)
 }
 
 // reconcileLogin runs the pass over an object that is not being deleted, and returns the delay until the next one. An
-// operator that has just started may postpone the check, but only if the login's Secrets need no work.
+// operator that has just started may postpone the check, but only if the login's Secrets need no work. watched is the
+// user's Secret that was watched until this pass, or empty.
 func (r *Reconciler) reconcileLogin(
 	ctx context.Context,
 	login *v1alpha1.SQLServerLogin,
 	server declared.Server,
+	watched seenSecret,
 ) (time.Duration, error) {
 	if err := r.forgetUndeclared(ctx, login); err != nil {
 		return 0, err
@@ -111,12 +118,37 @@ func (r *Reconciler) reconcileLogin(
 		return delay, nil
 	}
 
+	isUrgent := watched.hasChanged || !r.isRoutineCheck(ctx, login, server)
+	if server.WhyUnavailable == "" && !server.TakeTurn(isUrgent) {
+		if watched.name != "" {
+			r.userSecrets.watchSecret(client.ObjectKeyFromObject(login), watched)
+		}
+
+		return declared.IdleDelay, nil
+	}
+
 	result, err := r.ensureLogin(ctx, login, server)
 	if err != nil {
 		return 0, err
 	}
 
 	return r.writeOutcome(ctx, login, result)
+}
+
+// isRoutineCheck reports whether the check of a login can wait: its spec was applied, it asks for nothing, and
+// applications have its generated password. The Secret of a user is left to secretWatch.
+func (r *Reconciler) isRoutineCheck(ctx context.Context, login *v1alpha1.SQLServerLogin, server declared.Server) bool {
+	isApplied := login.Status.AppliedGeneration == login.Generation && login.Status.Binding != nil
+	if !isApplied || !declared.IsUnchanged(login) || server.IsCheckDue() {
+		return false
+	}
+
+	if _, _, isGenerated := login.PasswordSecret(); login.IsWindows() || !isGenerated {
+		// A new password is in progress until the replicas have copied it.
+		return storedReadyCondition(login).Reason != v1alpha1.ReasonLoginInProgress
+	}
+
+	return r.secretsHaveSamePassword(ctx, login)
 }
 
 // ensureLogin validates the object, loads its passwords, has the primary apply the login, and returns the result for
@@ -146,7 +178,7 @@ func (r *Reconciler) ensureLogin(
 		}, err
 	}
 
-	passwords, problem, err := r.loadPasswords(ctx, login, request)
+	passwords, problem, err := r.loadPasswords(ctx, r.secretReader(ctx, login, server), login, request)
 	if err != nil {
 		return outcome{}, err
 	}
@@ -348,6 +380,10 @@ func (r *Reconciler) finalizeLogin(
 		})
 	}
 
+	if isUrgent := true; !server.TakeTurn(isUrgent) {
+		return declared.IdleDelay, nil
+	}
+
 	answer, err := r.sendLoginTask(ctx, login, server, "delete", ag.LoginTask{
 		Name:      login.LoginName(),
 		SID:       login.Status.SID,
@@ -372,7 +408,7 @@ func (r *Reconciler) finalizeLogin(
 // deleteUnusedSecrets deletes the Secrets of an object that never had a login. If the connection Secret exists,
 // applications use the login of an earlier object of the same name, so both Secrets stay.
 func (r *Reconciler) deleteUnusedSecrets(ctx context.Context, login *v1alpha1.SQLServerLogin) error {
-	connection, err := r.readSecret(ctx, login, login.ConnectionSecretName())
+	connection, err := readSecret(ctx, r.Live, login, login.ConnectionSecretName())
 	if err != nil {
 		return err
 	}

@@ -36,6 +36,7 @@ func newProblem(reason, format string, args ...any) *metav1.Condition {
 // is nil if it does not exist yet. A non-nil problem says what the spec must not use.
 func (r *Reconciler) loadConnectionSecret(
 	ctx context.Context,
+	from client.Reader,
 	login *v1alpha1.SQLServerLogin,
 ) (connection *corev1.Secret, problem *metav1.Condition, err error) {
 	if why := whyMetadataInvalid(login.Spec.Connection); why != "" {
@@ -51,7 +52,7 @@ func (r *Reconciler) loadConnectionSecret(
 		return nil, newProblem(v1alpha1.ReasonSecretRefused, "%s", why), nil
 	}
 
-	connection, err = r.readSecret(ctx, login, login.ConnectionSecretName())
+	connection, err = readSecret(ctx, from, login, login.ConnectionSecretName())
 	if err != nil {
 		return nil, nil, err
 	}
@@ -133,16 +134,31 @@ func (r *Reconciler) publishConnection(
 	return r.endRotation(ctx, passwords.passwordSecret, []byte(passwords.wanted))
 }
 
-// readSecret reads a Secret from the API server, so that one that is not yet cached is never overwritten. It
-// returns nil if there is none.
-func (r *Reconciler) readSecret(
+// secretReader returns the cache for a routine check of a login whose two Secrets are cached and agree. Such a check
+// changes no password, and a change that the cache has yet to see triggers another pass. Every other pass reads from
+// the API server, so that it never takes an old password for a new one.
+func (r *Reconciler) secretReader(
 	ctx context.Context,
+	login *v1alpha1.SQLServerLogin,
+	server declared.Server,
+) client.Reader {
+	if r.isRoutineCheck(ctx, login, server) && r.secretsHaveSamePassword(ctx, login) {
+		return r.Client
+	}
+
+	return r.Live
+}
+
+// readSecret returns a Secret in the login's namespace, or nil if there is none.
+func readSecret(
+	ctx context.Context,
+	from client.Reader,
 	login *v1alpha1.SQLServerLogin,
 	name string,
 ) (*corev1.Secret, error) {
 	secret := &corev1.Secret{}
 
-	err := r.Live.Get(ctx, client.ObjectKey{Namespace: login.Namespace, Name: name}, secret)
+	err := from.Get(ctx, client.ObjectKey{Namespace: login.Namespace, Name: name}, secret)
 	if apierrors.IsNotFound(err) {
 		return nil, nil
 	}
@@ -235,7 +251,7 @@ func (r *Reconciler) patchSecret(
 func (r *Reconciler) deleteSecrets(ctx context.Context, login *v1alpha1.SQLServerLogin) error {
 	passwordSecretName, _, _ := login.PasswordSecret()
 	for _, name := range []string{login.ConnectionSecretName(), passwordSecretName} {
-		secret, err := r.readSecret(ctx, login, name)
+		secret, err := readSecret(ctx, r.Live, login, name)
 		if err != nil {
 			return err
 		}

@@ -28,7 +28,11 @@ type secretWatch struct {
 }
 
 // seenSecret is the Secret from which a login's last pass took the password.
-type seenSecret struct{ name, version string }
+type seenSecret struct {
+	name, version string
+	// hasChanged is true once a poll has found another version, or none.
+	hasChanged bool
+}
 
 // watchSecret watches a Secret for a login, until the login's next pass.
 func (w *secretWatch) watchSecret(login client.ObjectKey, secret seenSecret) {
@@ -42,10 +46,15 @@ func (w *secretWatch) watchSecret(login client.ObjectKey, secret seenSecret) {
 	w.seen[login] = secret
 }
 
-func (w *secretWatch) stopWatching(login client.ObjectKey) {
+// stopWatching returns the Secret that was watched for a login. It is empty if there was none.
+func (w *secretWatch) stopWatching(login client.ObjectKey) seenSecret {
 	w.mu.Lock()
 	defer w.mu.Unlock()
+
+	secret := w.seen[login]
 	delete(w.seen, login)
+
+	return secret
 }
 
 // asSource returns an event source for a controller. It polls the watched Secrets in the background, and queues each
@@ -81,6 +90,8 @@ func (w *secretWatch) pollSecrets(ctx context.Context, live client.Reader, wake 
 		err := live.Get(ctx, client.ObjectKey{Namespace: login.Namespace, Name: seen.name}, secret)
 		// After another error the next poll asks again: a pass could not read the Secret either.
 		if client.IgnoreNotFound(err) == nil && secret.ResourceVersion != seen.version {
+			seen.hasChanged = true
+			w.watchSecret(login, seen)
 			wake(reconcile.Request{NamespacedName: login})
 		}
 	}

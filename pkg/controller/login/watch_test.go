@@ -48,7 +48,7 @@ func TestRest_CostOfAnHour(t *testing.T) {
 		login *v1alpha1.SQLServerLogin
 		want  declaredtest.Cost
 	}{
-		"a password of the operator": {login: login("web"), want: declaredtest.Cost{Checks: 6, Reads: 30}},
+		"a password of the operator": {login: login("web"), want: declaredtest.Cost{Checks: 6, Reads: 6}},
 		"a Secret of the user": {
 			login: login("web", withOwnSecret),
 			want:  declaredtest.Cost{Checks: 6, Reads: 30, MetadataReads: 72},

@@ -11,7 +11,9 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/runtime/serializer"
 	clientgoscheme "k8s.io/client-go/kubernetes/scheme"
+	clienttesting "k8s.io/client-go/testing"
 	clocktesting "k8s.io/utils/clock/testing"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -43,7 +45,7 @@ func (m *Manager) Task(_ context.Context, _ ag.Key, _ string, _ ag.Pod, t ag.Tas
 func (m *Manager) Last() ag.Task { return m.Asked[len(m.Asked)-1] }
 
 // Scheme returns a scheme with the built-in kinds of Kubernetes and those of the operator.
-func Scheme(t *testing.T) *runtime.Scheme {
+func Scheme(t testing.TB) *runtime.Scheme {
 	t.Helper()
 
 	s := runtime.NewScheme()
@@ -58,7 +60,7 @@ func Scheme(t *testing.T) *runtime.Scheme {
 
 // Client returns a fake client that holds the group demo with its primary demo-0, the instance single,
 // and the given objects.
-func Client(t *testing.T, objects ...client.Object) client.Client {
+func Client(t testing.TB, objects ...client.Object) client.Client {
 	t.Helper()
 	g := &v1alpha1.SQLServerAvailabilityGroup{
 		ObjectMeta: metav1.ObjectMeta{Namespace: Namespace, Name: "demo", UID: "g"},
@@ -82,7 +84,11 @@ func Client(t *testing.T, objects ...client.Object) client.Client {
 			})
 	}
 
-	return fake.NewClientBuilder().WithScheme(Scheme(t)).WithObjects(objects...).
+	// The default tracker keeps managed fields, which makes each write many times slower.
+	scheme := Scheme(t)
+	tracker := clienttesting.NewObjectTracker(scheme, serializer.NewCodecFactory(scheme).UniversalDecoder())
+
+	return fake.NewClientBuilder().WithScheme(scheme).WithObjectTracker(tracker).WithObjects(objects...).
 		WithStatusSubresource(
 			&v1alpha1.SQLServerDatabase{},
 			&v1alpha1.SQLServerLogin{},
