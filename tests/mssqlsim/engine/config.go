@@ -34,6 +34,8 @@ type Config struct {
 	ProcessID int
 	// TimeZone is that of the container, of which GETDATE and some views speak; nil means UTC.
 	TimeZone *time.Location
+	// OldErrorLogs are the error logs of earlier runs, the newest first.
+	OldErrorLogs [][]ErrorLogRow
 	// TCPPort is the TDS port that the listener view shows; 0 means 1433.
 	TCPPort int
 	// HostDistribution and HostRelease show in sys.dm_os_host_info.

@@ -138,6 +138,7 @@ func Open(cfg Config, disk *Disk, now time.Time) *Instance {
 		waits:      map[WaitID]*wait{},
 		nextLink:   1,
 		traceFlags: cfg.TraceFlags,
+		oldLogs:    cfg.OldErrorLogs,
 	}
 	if cfg.Refuse != "" {
 		in.faults.refusals = []refusal{{text: cfg.Refuse, number: msgInvalidColumn}}
@@ -401,7 +402,7 @@ func (in *Instance) logf(number int32, process, format string, args ...any) {
 	}
 
 	t := in.wallNow()
-	in.errorLog = append(in.errorLog, ErrorLogRow{Date: t, Process: process, Text: text})
+	in.errorLog = append(in.errorLog, ErrorLogRow{Date: in.LocalTime(t), Process: process, Text: text})
 	in.emitEffect(LogLine{Time: t, Process: process, Number: number, Text: text})
 }
 

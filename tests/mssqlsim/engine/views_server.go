@@ -337,6 +337,17 @@ func (in *Instance) ReadErrorLog(now time.Time, id SessionID, log int, filter1, 
 	return rows, nil
 }
 
+// AgentLogStart returns the local time of the only line of the Agent's log, which is about its start. Only the log of
+// the present run is simulated.
+func (in *Instance) AgentLogStart(log int) (time.Time, error) {
+	if !in.cfg.Agent || log > 0 {
+		return time.Time{}, msg(22004, 16, 1,
+			"xp_readerrorlog() returned error 2, 'The system cannot find the file specified.'")
+	}
+
+	return in.LocalTime(in.started), nil
+}
+
 func containsFold(s, part string) bool {
 	return part == "" || strings.Contains(strings.ToLower(s), strings.ToLower(part))
 }

@@ -339,11 +339,7 @@ func (ex *executor) spReadErrorLog(args []param.Arg) error {
 		{Name: "Text", Type: sqltypes.TNVarChar(3999), Nullable: true},
 	}
 	if logType != 1 {
-		// Only SQL Server's own log is simulated, so the log of SQL Server Agent is empty.
-		ex.sendRows(cols, nil)
-		ex.sendDone(cmdSelect, 0)
-
-		return nil
+		cols[1] = Column{Name: "ErrorLevel", Type: sqltypes.TInt, Nullable: true}
 	}
 
 	from := values[4].Value
@@ -353,6 +349,11 @@ func (ex *executor) spReadErrorLog(args []param.Arg) error {
 	var rows []engine.Row
 	if err := ex.withInstance(func() error {
 		l, err := ex.instance.ReadErrorLog(ex.hostTime, ex.session.id, int(logNumber), values.Text(2), values.Text(3))
+		if err == nil && logType != 1 {
+			l = []engine.ErrorLogRow{{Text: "[129] SQLSERVERAGENT starting under Windows NT service control"}}
+			l[0].Date, err = ex.instance.AgentLogStart(int(logNumber))
+		}
+
 		for _, r := range l {
 			date := sqltypes.NewDateTime(r.Date)
 			isTooEarly := !from.IsNull() && sqltypes.Order(date, from) < 0
@@ -360,7 +361,12 @@ func (ex *executor) spReadErrorLog(args []param.Arg) error {
 				continue
 			}
 
-			rows = append(rows, engine.Row{date, sqltypes.NewNVarChar(r.Process), sqltypes.NewNVarChar(r.Text)})
+			origin := sqltypes.NewNVarChar(r.Process)
+			if logType != 1 {
+				origin = sqltypes.NewInt(3) // information
+			}
+
+			rows = append(rows, engine.Row{date, origin, sqltypes.NewNVarChar(r.Text)})
 		}
 
 		return err

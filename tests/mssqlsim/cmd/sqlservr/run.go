@@ -11,6 +11,7 @@ import (
 	"os"
 	"path/filepath"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/engine"
@@ -320,6 +321,7 @@ func serverConfig(s *settings, name string, cert tls.Certificate, log io.Writer)
 			Observed:        s.observed,
 			SpareMemoryMB:   new(s.memoryMB - limit),
 			TimeZone:        time.Local,
+			OldErrorLogs:    readOldErrorLogs(s.errorLog),
 		},
 	}
 	for _, text := range s.traceFlags {
@@ -382,6 +384,30 @@ func openErrorLog(name string, stdout io.Writer) (*errorLogWriter, error) {
 	}
 
 	return &errorLogWriter{Writer: io.MultiWriter(f, stdout), f: f}, nil
+}
+
+// readOldErrorLogs returns the lines of the rotated error logs, the newest file first.
+func readOldErrorLogs(name string) (logs [][]engine.ErrorLogRow) {
+	const layout = "2006-01-02 15:04:05.00"
+
+	for i := 1; i <= keptLogs; i++ {
+		content, err := os.ReadFile(name + "." + strconv.Itoa(i))
+		if err != nil {
+			break
+		}
+
+		var rows []engine.ErrorLogRow
+		for line := range strings.Lines(string(content)) {
+			if date, err := time.Parse(layout, line[:min(len(layout), len(line))]); err == nil {
+				process, text, _ := strings.Cut(strings.TrimSpace(line[len(layout):]), " ")
+				rows = append(rows, engine.ErrorLogRow{Date: date, Process: process, Text: strings.TrimSpace(text)})
+			}
+		}
+
+		logs = append(logs, rows)
+	}
+
+	return logs
 }
 
 func writeLogLine(w io.Writer, process, text string) {

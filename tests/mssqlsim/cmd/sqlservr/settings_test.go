@@ -324,6 +324,10 @@ func TestErrorLog_OldOnesAreKept(t *testing.T) {
 	if len(names) != 1+keptLogs {
 		t.Errorf("%d logs", len(names))
 	}
+
+	if old := readOldErrorLogs(name); len(old) != keptLogs || old[0][0].Text != "xxxxxxx" {
+		t.Errorf("the old logs are read as %v", old)
+	}
 }
 
 func FuzzConf(f *testing.F) {
