@@ -319,7 +319,8 @@ func (a *API) React(r Reaction) {
 	a.reactions = append(a.reactions, r)
 }
 
-// Log sets the text that pods/log answers for a pod, or for one container as "pod/container".
+// Log sets the text that pods/log answers for a pod, or for one container as "pod/container". The previous run
+// has the same text, unless "pod/previous" has one.
 func (a *API) Log(pod, text string) {
 	a.mu.Lock()
 	defer a.mu.Unlock()

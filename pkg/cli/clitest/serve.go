@@ -325,6 +325,10 @@ func (a *API) serveLog(w http.ResponseWriter, r *http.Request, c call) {
 		text, has = a.logs[c.Name]
 	}
 
+	if previous, isSet := a.logs[c.Name+"/previous"]; isSet && r.URL.Query().Get("previous") == "true" {
+		text, has = previous, true
+	}
+
 	a.mu.Unlock()
 
 	if !has {

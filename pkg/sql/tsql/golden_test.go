@@ -147,6 +147,11 @@ func serverTexts() []goldenText {
 			text: tsql.ChangeEncryptionCertificateAsOwner("c]").ConfinedText(),
 		},
 		{name: "error log", text: tsql.ErrorLog(0)},
+		{
+			name: "log between",
+			text: tsql.LogBetween(tsql.ServerLog, 0, time.Date(2026, 12, 17, 2, 0, 0, 0, time.UTC), time.Time{}),
+		},
+		{name: "utc offset", text: tsql.UTCOffset()},
 		{name: "check database manually", text: tsql.CheckDatabaseManually(oddName)},
 		{name: "restart log chain manually", text: tsql.RestartLogChainManually(oddName)},
 		{name: "failover manually", text: tsql.FailoverManually("ag1")},

@@ -251,7 +251,7 @@ var purposes = []Purpose{
 			"FullBackups", "LastLogBackup", "UnsavedLogs", "HeldLogs", "PersistentFiles", "Product", "ProductVersion",
 			"ServerIdentity", "FilesOfLimitedDatabases", "FreePages", "ActiveLog", "LockWaits", "DatabasesWithFilesOf",
 			"ServerCollation", "UncopiedObjects", "Inventory", "ErrorLog", "OwnAndEmpty", "Open",
-			"UnencryptedSessions", "DatabaseCatalog", "LastBackups",
+			"UnencryptedSessions", "DatabaseCatalog", "LastBackups", "LogBetween", "UTCOffset",
 		},
 	},
 	{

@@ -40,6 +40,7 @@ var otherFormats = []string{
 	"sql/tsql",
 	// Values of SQL Server, whose times have no zone.
 	"backup/foreign.addBackup",
+	"cli/cmd/logs.decode",
 	"cli/cmd/report.addReplicaErrorLogs",
 	"cli/cmd/report.writeResult",
 	"cli/cmd/sql.jsonValue",

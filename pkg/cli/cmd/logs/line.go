@@ -37,6 +37,12 @@ func Parse(source, raw string) Line {
 	fields, message := parseJSONLine(line.Text)
 	if fields == nil {
 		line.Server = true
+
+		// The instance manager ends with its error as plain text, such as the exit code of SQL Server.
+		if strings.HasPrefix(line.Text, "error: ") {
+			line.Level = "error"
+		}
+
 		return line
 	}
 
@@ -51,6 +57,9 @@ func Parse(source, raw string) Line {
 
 	return line
 }
+
+// compareTimes orders two lines by their time.
+func compareTimes(a, b Line) int { return a.At.Compare(b.At) }
 
 // formatFields returns " key=value" for each field, sorted by key. A value that is not a string is written as JSON.
 func formatFields(fields map[string]any) string {
@@ -121,13 +130,13 @@ const minErrorSeverity = 11
 // assignLevel returns the line with the level "error" if it is part of an error in SQL Server's log, which has no
 // levels. An error takes two lines: a header with the severity, and then the text from the same session. The classifier
 // remembers the header, so it must see the lines in order.
-func (c *classifier) assignLevel(line Line, headerPattern *regexp.Regexp) Line {
+func (c *classifier) assignLevel(line Line) Line {
 	if !line.Server {
 		return line
 	}
 
 	session := sessionOf(line.Text)
-	if match := headerPattern.FindStringSubmatch(line.Text); match != nil {
+	if match := errorHeader.FindStringSubmatch(line.Text); match != nil {
 		c.errorSession = ""
 		if severity, err := strconv.Atoi(match[1]); err == nil && severity >= minErrorSeverity {
 			line.Level = "error"
@@ -146,11 +155,9 @@ func (c *classifier) assignLevel(line Line, headerPattern *regexp.Regexp) Line {
 	return line
 }
 
-// errorPattern matches the first line of an error in SQL Server's log, such as "Error: 35262, Severity: 17, State: 1.".
+// errorHeader matches the first line of an error in SQL Server's log, such as "Error: 35262, Severity: 17, State: 1.".
 // Its group captures the severity.
-func errorPattern() *regexp.Regexp {
-	return regexp.MustCompile(`Error: \d+, Severity: (\d+), State: \d+`)
-}
+var errorHeader = regexp.MustCompile(`Error: \d+, Severity: (\d+), State: \d+`)
 
 // sessionOf returns the session of an error log line, such as "spid9s". It is the third word.
 func sessionOf(text string) string {
@@ -162,10 +169,13 @@ func sessionOf(text string) string {
 	return words[2]
 }
 
+// serverTimeLayout is the form of the time with which SQL Server begins a line.
+const serverTimeLayout = "2006-01-02 15:04:05.00"
+
 // withoutServerTimestamp removes SQL Server's own timestamp from the start of a line, so that the output
 // does not show two.
 func withoutServerTimestamp(text string) string {
-	const layout = "2006-01-02 15:04:05.00"
+	const layout = serverTimeLayout
 	if len(text) > len(layout) && text[len(layout)] == ' ' {
 		if _, err := time.Parse(layout, text[:len(layout)]); err == nil {
 			return strings.TrimLeft(text[len(layout):], " ")

@@ -73,7 +73,7 @@ func TestClassifier_AnErrorIsItsNumberAndItsText(t *testing.T) {
 		{text: "2026-08-22 08:15:17.53 spid7s Error: 9002, Severity: 17, State: 9.", want: "error"},
 		{text: "2026-08-22 08:15:17.53 spid9s A line of another session.", want: ""},
 	} {
-		if got := c.assignLevel(Line{Text: tt.text, Server: true}, errorPattern()); got.Level != tt.want {
+		if got := c.assignLevel(Line{Text: tt.text, Server: true}); got.Level != tt.want {
 			t.Errorf("line %d %q: level %q, want %q", i, tt.text, got.Level, tt.want)
 		}
 	}

@@ -130,6 +130,11 @@ func TestLogs_Filters(t *testing.T) {
 		"demo --no-operator":        "installed|renewal failed|Error: 9002|is full|slow",
 		"demo --timestamps=false":   "installed|renewal failed|Error: 9002|is full|slow|promoted",
 		"demo demo-0 --level=error": "Error: 9002|is full",
+
+		"demo --since-time 2026-08-22T08:00:03Z":            "slow|promoted",
+		"demo --until 2026-08-22T10:00:02+02:00":            "installed|renewal failed",
+		"demo demo-1 --tail 1":                              "slow",
+		"demo demo-1 --tail 1 --until 2026-08-22T08:00:02Z": "renewal failed",
 	} {
 		out, _, err := run(t, a, strings.Fields(args)...)
 		if err != nil {
@@ -195,6 +200,13 @@ func TestLogs_ErrorsHaveTheirCodes(t *testing.T) {
 		"demo -f --previous": exit.Usage,
 		"":                   exit.Usage,
 		"demo --since -1s":   exit.Usage,
+
+		"demo --since-time soon":                         exit.Usage,
+		"demo --since-time 2999-01-01T00:00Z":            exit.Usage,
+		"demo --since 1h --since-time 2026-01-01T00:00Z": exit.Usage,
+		"demo --since 1h --until 2020-01-01T00:00Z":      exit.Usage,
+		"demo -f --until now":                            exit.Usage,
+		"demo -f --agent":                                exit.Usage,
 	} {
 		if _, _, err := run(t, a, strings.Fields(args)...); exit.Of(err) != want {
 			t.Errorf("%q: got %v, want %d", args, err, want)

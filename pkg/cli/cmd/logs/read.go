@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"regexp"
 	"slices"
 	"sync"
 	"time"
@@ -28,59 +27,38 @@ const (
 	findStreamsInterval = 5 * time.Second
 )
 
-// These are the values of readLines's parameter follow.
-const (
-	keepFollowing     = true
-	existingLinesOnly = false
-)
-
 // reader reads streams and filters their lines.
 type reader struct {
-	options      *Options
-	client       kubernetes.Interface
-	namespace    string
-	replicas     []string
-	errorPattern *regexp.Regexp
+	options   *Options
+	client    kubernetes.Interface
+	namespace string
+	replicas  []string
+	// asked is the period whose lines are shown.
+	asked period
+	// volumeAccess reads the password of sa when it is first needed.
+	volumeAccess func() (volumeAccess, error)
 }
 
 // logOptions returns the API server's options for reading a container's log. resumeAfter is the time of the last line
-// that was already read, or zero for the first read. --since and --tail apply only to the first read.
-func (r *reader) logOptions(s stream, follow bool, resumeAfter time.Time) *corev1.PodLogOptions {
-	opts := &corev1.PodLogOptions{
-		Container:  s.container,
-		Follow:     follow,
-		Timestamps: true,
-		Previous:   r.options.Previous && !s.isOperator,
-	}
-	switch {
-	case !resumeAfter.IsZero():
-		sinceTime := metav1.NewTime(resumeAfter.Truncate(time.Second))
-		opts.SinceTime = &sinceTime
-	default:
-		if r.options.Since > 0 {
-			seconds := int64(max(r.options.Since/time.Second, 1))
-			opts.SinceSeconds = &seconds
-		}
-
-		if r.options.Tail >= 0 {
-			tail := r.options.Tail
-			opts.TailLines = &tail
-		}
+// that was already read, or zero for the first read.
+func (r *reader) logOptions(s stream, resumeAfter time.Time) *corev1.PodLogOptions {
+	opts := &corev1.PodLogOptions{Container: s.container, Timestamps: true, Previous: s.previous}
+	if from := r.asked.since(resumeAfter).from; !from.IsZero() {
+		opts.SinceTime = new(metav1.NewTime(from.Truncate(time.Second)))
 	}
 
 	return opts
 }
 
-// readLines reads a container's log until it ends, and calls handleLine for each line that passes the filters. It skips
-// the lines up to the time resumeAfter, unless that is zero.
+// readLines calls handleLine for each line of a container's log, until the log ends or handleLine returns false.
+// isShown says whether the line passes the filters.
 func (r *reader) readLines(
 	ctx context.Context,
 	s stream,
-	follow bool,
-	resumeAfter time.Time,
-	handleLine func(Line),
+	opts *corev1.PodLogOptions,
+	handleLine func(line Line, isShown bool) bool,
 ) error {
-	body, err := r.client.CoreV1().Pods(s.namespace).GetLogs(s.pod, r.logOptions(s, follow, resumeAfter)).Stream(ctx)
+	body, err := r.client.CoreV1().Pods(s.namespace).GetLogs(s.pod, opts).Stream(ctx)
 	if err != nil {
 		return fmt.Errorf("%s: %w", s.source, err)
 	}
@@ -92,16 +70,14 @@ func (r *reader) readLines(
 	for {
 		raw, err := buffered.ReadString('\n')
 		if raw != "" {
-			line := levels.assignLevel(Parse(s.source, raw), r.errorPattern)
-
-			isNew := resumeAfter.IsZero() || line.At.After(resumeAfter)
-			if r.passesFilters(s, line, raw) && isNew {
-				handleLine(line)
+			line := levels.assignLevel(Parse(s.source, raw))
+			if !handleLine(line, r.passesFilters(s, line, raw)) {
+				return nil
 			}
 		}
 
 		if err != nil {
-			if errors.Is(err, io.EOF) || ctx.Err() != nil {
+			if errors.Is(err, io.EOF) || errors.Is(ctx.Err(), context.Canceled) {
 				return nil
 			}
 
@@ -110,10 +86,12 @@ func (r *reader) readLines(
 	}
 }
 
-// passesFilters reports whether a log line is to be shown. It applies --errorlog and --level, and drops the operator's
-// lines about other resources.
+// passesFilters reports whether a log line is to be shown. It applies the asked period, --errorlog and --level,
+// and drops the operator's lines about other resources.
 func (r *reader) passesFilters(s stream, line Line, rawLine string) bool {
 	switch {
+	case !line.At.IsZero() && !r.asked.contains(line.At):
+		return false
 	case s.isOperator && !IsAboutResource(rawLine, r.namespace, r.options.Name, r.replicas...):
 		return false
 	case r.options.ErrorLog && !line.Server:
@@ -126,40 +104,43 @@ func (r *reader) passesFilters(s stream, line Line, rawLine string) bool {
 // isLogMissing reports whether err only means that a container has no log yet, or no longer has one.
 func isLogMissing(err error) bool { return apierrors.IsNotFound(err) || apierrors.IsBadRequest(err) }
 
-// printExisting prints the existing lines of all streams in time order, and returns the time of the
-// newest line of each stream.
+// printExisting prints the existing lines of all streams in time order, and then what is missing. It returns the time
+// of the newest line of each stream.
 func (o *Options) printExisting(
 	ctx context.Context,
 	logReader *reader,
 	streams []stream,
 	out *printer,
 ) (map[string]time.Time, error) {
-	linesByStream := make([][]Line, len(streams))
+	logs := make([]containerLog, len(streams))
 
-	errs := make([]error, len(streams))
 	var wg sync.WaitGroup
 	for i, s := range streams {
-		wg.Go(func() {
-			errs[i] = logReader.readLines(ctx, s, existingLinesOnly, time.Time{}, func(l Line) {
-				linesByStream[i] = append(linesByStream[i], l)
-			})
-		})
+		wg.Go(func() { logs[i] = logReader.readExisting(ctx, s) })
 	}
 
 	wg.Wait()
 
 	newest := map[string]time.Time{}
-	for i, s := range streams {
-		if n := len(linesByStream[i]); n > 0 {
-			newest[s.uniqueKey()] = linesByStream[i][n-1].At
-		}
+	var lines []Line
+	var notes []string
+	var errs []error
+
+	for i, log := range logs {
+		newest[streams[i].uniqueKey()] = log.newest
+		lines = append(lines, log.lines...)
+		notes = append(notes, log.notes...)
+		errs = append(errs, log.err)
 	}
 
-	lines := slices.Concat(linesByStream...)
-	slices.SortStableFunc(lines, func(a, b Line) int { return a.At.Compare(b.At) })
+	slices.SortStableFunc(lines, compareTimes)
 
 	for _, l := range lines {
 		out.printLine(l)
+	}
+
+	for _, note := range notes {
+		fmt.Fprintf(o.Streams.ErrOut, "Not available  %s\n", note)
 	}
 
 	if o.Previous {
@@ -185,8 +166,8 @@ func (o *Options) explainMissingPreviousRun(streams []stream, errs []error) {
 	program := o.Factory.Program()
 	fmt.Fprintf(o.Streams.ErrOut,
 		"A new pod has no previous run. If a crashed pod was replaced, %s shows the cause, "+
-			"and %s saves SQL Server's previous error log\n",
-		program.Command("events", o.Name), program.Command("report", o.Name, "--errorlog"))
+			"and %s includes SQL Server's earlier error logs\n",
+		program.Command("events", o.Name), program.Command("logs", o.Name))
 }
 
 // reportReadErrors warns of the logs that could not be read. errs has one element for each log, nil for a success. It
@@ -205,8 +186,8 @@ func (o *Options) reportReadErrors(errs []error) error {
 			forbidden = err
 		}
 
-		// A container without a log is normal, unless the user has asked for its previous run.
-		if !isLogMissing(err) || o.Previous {
+		// A container without a log is normal, unless the user has asked for a particular one.
+		if !isLogMissing(err) || o.Previous || o.Agent {
 			fmt.Fprintf(o.Streams.ErrOut, "Not available  %v\n", err)
 		}
 	}
@@ -214,6 +195,8 @@ func (o *Options) reportReadErrors(errs []error) error {
 	switch {
 	case failed < len(errs) || o.Follow:
 		return nil
+	case forbidden != nil && o.Agent:
+		return exit.With(exit.Forbidden, "ask an administrator for: get secrets, create pods/portforward", forbidden)
 	case forbidden != nil:
 		return exit.With(exit.Forbidden, "ask an administrator for: get pods/log", forbidden)
 	}
@@ -292,12 +275,20 @@ func (o *Options) followStreams(
 func (o *Options) followStream(ctx context.Context, logReader *reader, s stream, lastLineAt time.Time, out *printer) {
 	lastError := ""
 	for {
-		err := logReader.readLines(ctx, s, keepFollowing, lastLineAt, func(line Line) {
+		resumeAfter := lastLineAt
+		opts := logReader.logOptions(s, resumeAfter)
+		opts.Follow = true
+
+		err := logReader.readLines(ctx, s, opts, func(line Line, isShown bool) bool {
 			if line.At.After(lastLineAt) {
 				lastLineAt = line.At
 			}
 
-			out.printLine(line)
+			if isNew := resumeAfter.IsZero() || line.At.After(resumeAfter); isNew && isShown {
+				out.printLine(line)
+			}
+
+			return true
 		})
 		if ctx.Err() != nil {
 			return

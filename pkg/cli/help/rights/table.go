@@ -122,7 +122,7 @@ func needsByVerb() map[string]Need {
 			Rules: []Rule{
 				rule("find the servers", "", "pods", InNamespace, "list"),
 				rule("read their logs", "", "pods/log", InNamespace, "get"),
-				optional(rule("without pods, see whether a group is hibernated",
+				optional(rule("read a group's time zone, and see whether it is hibernated",
 					v1alpha1.Group, groups, InNamespace, "get")),
 				optional(rule("the same for an instance", v1alpha1.Group, instances, InNamespace, "get")),
 				atLevel(Install, optional(rule("find the operator's pods", "", "pods", InCluster, "list"))),
@@ -130,6 +130,10 @@ func needsByVerb() map[string]Need {
 				optional(rule("read the options of its installation", "", "configmaps", AtOperator, "get")),
 				optional(rule("find its pods", "", "pods", AtOperator, "list")),
 				optional(rule("read its log lines about the group", "", "pods/log", AtOperator, "get")),
+				atLevel(Data, optional(rule("for the logs on the volume: read the password of sa",
+					"", "secrets", InNamespace, "get"))),
+				atLevel(Data, optional(rule("connect to the server", "", "pods/portforward", InNamespace, "create"))),
+				atLevel(Data, webSocketRule()), atLevel(Data, findSidecarsRule()), atLevel(Data, serverCARule()),
 			},
 		},
 		"sql": {

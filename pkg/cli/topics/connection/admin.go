@@ -55,7 +55,7 @@ func AsAdmin(ctx context.Context, call *change.Call) (*Admin, error) {
 // Exec runs a T-SQL batch on a replica as sa. The batch must have a guard, which makes it do nothing if it arrives too
 // late or the replica has changed. Exec then returns an error.
 func (a *Admin) Exec(ctx context.Context, replica, batch string) error {
-	return a.withSession(ctx, replica, func(ctx context.Context, c mssql.Conn) error {
+	return a.WithSession(ctx, replica, func(ctx context.Context, c mssql.Conn) error {
 		return mssql.ExecGuarded(ctx, c, batch)
 	})
 }
@@ -63,7 +63,7 @@ func (a *Admin) Exec(ctx context.Context, replica, batch string) error {
 // Database queries a replica for the state of a database. It returns the row of [tsql.DatabaseFacts], or nil if there
 // is none.
 func (a *Admin) Database(ctx context.Context, replica, name string) (row *mssql.Row, err error) {
-	err = a.withSession(ctx, replica, func(ctx context.Context, c mssql.Conn) (err error) {
+	err = a.WithSession(ctx, replica, func(ctx context.Context, c mssql.Conn) (err error) {
 		row, err = mssql.FirstRow(c.Query(ctx, tsql.DatabaseFacts(name)))
 		return err
 	})
@@ -73,7 +73,7 @@ func (a *Admin) Database(ctx context.Context, replica, name string) (row *mssql.
 
 // UnencryptedSessions returns the rows of [tsql.UnencryptedSessions] on a replica.
 func (a *Admin) UnencryptedSessions(ctx context.Context, replica string) (rows []mssql.Row, err error) {
-	err = a.withSession(ctx, replica, func(ctx context.Context, c mssql.Conn) (err error) {
+	err = a.WithSession(ctx, replica, func(ctx context.Context, c mssql.Conn) (err error) {
 		rows, err = mssql.Rows(c.Query(ctx, tsql.UnencryptedSessions()))
 		return err
 	})
@@ -81,8 +81,8 @@ func (a *Admin) UnencryptedSessions(ctx context.Context, replica string) (rows [
 	return rows, err
 }
 
-// withSession logs in to a replica as sa and calls use with the connection.
-func (a *Admin) withSession(ctx context.Context, replica string, use func(context.Context, mssql.Conn) error) error {
+// WithSession logs in to a replica as sa and calls use with the connection.
+func (a *Admin) WithSession(ctx context.Context, replica string, use func(context.Context, mssql.Conn) error) error {
 	config, err := a.call.Factory.RESTConfig()
 	if err != nil {
 		return err
