@@ -29,6 +29,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmd/install"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmd/login"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmd/logs"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmd/patch"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmd/pause"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmd/portforward"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmd/reinit"
@@ -188,6 +189,7 @@ func addVerbs(
 		pluginVerb(pause.NewResume(f, s), groupFence),
 		pluginVerb(hibernate.New(f, s), groupFence),
 		pluginVerb(hibernate.NewWake(f, s), groupFence),
+		pluginVerb(patch.New(f, s), groupChange),
 		pluginVerb(resize.New(f, s), groupChange),
 		pluginVerb(scale.New(f, s), groupChange),
 		pluginVerb(reinit.New(f, s), groupChange),

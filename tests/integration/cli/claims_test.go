@@ -100,6 +100,12 @@ func claimsOfSpecs() []verbClaim {
 			readsOnce: true,
 		},
 		{
+			command: "patch sales --image mssql:new",
+			claim:   "sales patched",
+			proof:   "the operator has accepted the image, and its rollout has ended",
+			end:     onGroup(func(g *salesGroup) { g.Status.Image = &v1alpha1.ImageStatus{Accepted: g.Spec.Image} }),
+		},
+		{
 			command: "scale sales --replicas 4",
 			claim:   "scaled to 4 replicas, all caught up",
 			proof:   "the operator has read from each server that it is synchronized",

@@ -50,6 +50,7 @@ func needed() map[string][]string {
 		"database list":    {"demo"},
 		"login list":       {"demo"},
 		"logs":             {"--no-operator"},
+		"patch":            {"--image", "registry.example.com/mssql:new"},
 		"resize":           {"--storage", "20Gi"},
 		"backup configure": {"--backup-mode", "DiscardLog"},
 		"backup delete":    {"--store", "s3://sql/prod", "--endpoint", "http://127.0.0.1:1"},

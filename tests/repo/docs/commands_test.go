@@ -174,6 +174,7 @@ var refusals = []refusal{
 	{verb: "login add", sample: "demo web --role=db_owner", unless: "database"},
 	{verb: "login import", sample: "demo web", unless: "from"},
 	{verb: "logs", sample: "demo --follow --previous", unless: ""},
+	{verb: "patch", sample: "demo", unless: "image"},
 	{
 		verb:   "resize",
 		sample: "demo",

@@ -5,7 +5,6 @@ import (
 	"fmt"
 
 	"k8s.io/apimachinery/pkg/api/meta"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
@@ -19,11 +18,6 @@ import (
 func (o *Options) resizeInstance(ctx context.Context, result *change.Result) error {
 	instance := o.Instance
 	if err := o.refuseMissingVolume(&instance.Spec.ServerSpec); err != nil {
-		return err
-	}
-
-	windowNote, err := o.describeRestartWindow(instance)
-	if err != nil {
 		return err
 	}
 
@@ -71,11 +65,11 @@ func (o *Options) resizeInstance(ctx context.Context, result *change.Result) err
 
 		o.addMemoryLine(plan, &desired.Spec.ServerSpec)
 		addEditionLine(plan, &desired.Spec.ServerSpec, instance.Status.Version)
-		plan.Add("effect", "the pod is replaced: the server is down until it has restarted")
+		o.AddRollout(ctx, plan)
 	}
 
-	if windowNote != "" {
-		plan.Add("waits", "%s", windowNote)
+	if err := o.AddRestartWindow(plan, replacesPod); err != nil {
+		return err
 	}
 
 	if err := o.PlanServerSpec(plan, o.applyToSpec); err != nil {
@@ -97,17 +91,7 @@ func (o *Options) isInstanceResized(instance *v1alpha1.SQLServerInstance) bool {
 		return false
 	}
 
-	if o.cpu == nil && o.memory == nil {
-		return true
-	}
-
-	rollout := meta.FindStatusCondition(instance.Status.Conditions, v1alpha1.ConditionRollingChange)
-
-	rolledOut := rollout != nil &&
-		rollout.Status == metav1.ConditionFalse &&
-		rollout.ObservedGeneration == instance.Generation
-
-	return rolledOut && instance.Status.Phase == v1alpha1.PhaseRunning
+	return (o.cpu == nil && o.memory == nil) || change.HasCurrentPods(server.Of(instance))
 }
 
 // followInstance prints progress until the instance is resized, or until the rest of the change waits for
@@ -135,14 +119,10 @@ func (o *Options) followInstance(ctx context.Context, result *change.Result, bef
 			}
 		}
 
-		scheduled := findScheduledRestart(instance, pending != "")
+		scheduled := change.FindScheduledRestart(server.Of(instance), pending != "")
 		switch {
 		case scheduled != nil && !o.isInstanceResized(instance):
-			progress.Warn("%s", scheduled.Message)
-			result.Result = change.ResultRunning
-			result.Reason = scheduled.Reason
-			result.Message = scheduled.Message
-
+			progress.Postpone(scheduled.Reason, scheduled.Message)
 			return true, nil
 		case !o.Wait:
 			progress.Done("accepted; the operator continues in the background")

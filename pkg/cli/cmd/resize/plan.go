@@ -12,7 +12,6 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/state/forecast"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/terminal/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
 )
@@ -36,11 +35,9 @@ func (o *Options) checkAndPlan(
 	}
 
 	if replacesPods {
+		o.addMemoryLine(plan, &desired.Spec.ServerSpec)
 		addEditionLine(plan, &desired.Spec.ServerSpec, group.Status.Version)
-
-		if err := o.planRollout(ctx, plan, desired); err != nil {
-			return nil, err
-		}
+		o.AddRollout(ctx, plan)
 	}
 
 	plan.Detail("after", "the operator continues without this command")
@@ -102,58 +99,6 @@ func (o *Options) checkExpandable(ctx context.Context, className *string) (text 
 	}
 
 	return "StorageClass " + class.Name + " allows expansion", true, nil
-}
-
-// planRollout adds to the plan how the pods of a group are replaced for new CPU or memory, and what that waits for.
-func (o *Options) planRollout(
-	ctx context.Context,
-	plan *change.Plan,
-	desired *v1alpha1.SQLServerAvailabilityGroup,
-) error {
-	group := o.Group
-	if !group.Status.InitializationComplete {
-		plan.Add("effect", "the servers start with these resources")
-		return nil
-	}
-
-	const primaryNamedByUser = false // resize has no argument for a replica
-
-	primary := group.Status.PrimaryReplica
-	o.addMemoryLine(plan, &desired.Spec.ServerSpec)
-
-	switch {
-	case change.DataReplicas(group) == 1:
-		plan.Add("effect", "writes stop until SQL Server has restarted: there is no other replica")
-		return nil
-	case primary == "":
-		plan.Add("effect", "there is no primary: pods are replaced as soon as there is one")
-	case group.RestartsInPlace(primary) != "": // A setting keeps the operator from switching over.
-		o.AddRolloutEffect(ctx, plan, primaryNamedByUser)
-		plan.Add("waits", "primary %s is not replaced before you move the primary or run %s",
-			primary, o.Command("restart", group.Name, primary))
-	case forecast.Of(group).Outcome().HandoverTarget == "":
-		plan.Add("effect",
-			"secondaries first; primary %s is replaced when a replica can take over without data loss; now none can",
-			primary)
-		o.AddLeftBehind(plan)
-	default:
-		o.AddRolloutEffect(ctx, plan, primaryNamedByUser)
-	}
-
-	plan.Add("order", "%s", change.DescribeRestartOrder(group))
-	change.AddFailoverGap(plan, group, change.RestartOrder(group))
-
-	// Name the first secondary whose restart affects writes.
-	for _, name := range change.RestartOrder(group) {
-		if text := change.EffectOfStopping(group, name).DescribeWrites(); text != "" && name != primary {
-			plan.Add("writes", "while %s is down: %s", name, text)
-			break
-		}
-	}
-
-	change.AddRolloutWaits(plan, group)
-
-	return nil
 }
 
 // addMemoryLine adds to the plan how much of the new memory SQL Server itself may use.

@@ -308,22 +308,7 @@ func (o *Options) isGroupResized(group *v1alpha1.SQLServerAvailabilityGroup) boo
 		return false
 	}
 
-	if o.cpu == nil && o.memory == nil {
-		return true
-	}
-
-	condition := change.Condition(group, v1alpha1.ConditionRollingChange)
-	if !change.RolledOut(condition) || condition.ObservedGeneration != group.Generation {
-		return false
-	}
-
-	for _, s := range group.Status.ReplicaStatuses {
-		if s.Outdated {
-			return false
-		}
-	}
-
-	return true
+	return (o.cpu == nil && o.memory == nil) || change.HasCurrentPods(server.Of(group))
 }
 
 // followGroup prints progress until all replicas have the requested resources. before is the state that the user

@@ -50,6 +50,7 @@ func New(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
 The options of the last installation are used again; a flag changes one of them. CRDs are updated first, then
 roles and the Deployment. When the new controllers are ready, objects that the new version no longer needs are
 removed. SQL Server is not restarted: pods keep the old instance manager until you run restart.
+To update SQL Server itself, use patch.
 
 --push builds the new image as install does. Without --registry, it goes where the last one was pushed.
 
@@ -69,7 +70,15 @@ change, 1 if something would, and 2 or more for an error.`,
 
   # upgrade, and watch one more namespace
   %[1]s upgrade --watch-namespaces sales,crm,billing`, f.Name()),
-		Args: cobra.NoArgs,
+		Args: func(_ *cobra.Command, args []string) error {
+			if len(args) == 0 {
+				return nil
+			}
+
+			return exit.Errorf(exit.Usage,
+				"to update SQL Server: "+f.Program().Command("patch", args[0], "--image", "IMAGE"),
+				"upgrade takes no name, because it upgrades the operator")
+		},
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if ns := cmd.Flag("namespace"); ns != nil && ns.Changed {
 				o.Namespace = ns.Value.String()

@@ -543,6 +543,18 @@ func needsByVerb() map[string]Need {
 				atLevel(Data, rule("delete its pod", "", "pods", InNamespace, "get", "delete")),
 			},
 		},
+		"patch": {
+			Level: Operate,
+			Rules: []Rule{
+				readGroup("get"),
+				runningDatabasesRule(),
+				runningBackupsRule(),
+				proxyFallbackRule(),
+				atLevel(Data, webSocketRule()),
+				rule("change the group's spec", v1alpha1.Group, groups, InNamespace, "patch"),
+				optional(rule("change an instance's spec", v1alpha1.Group, instances, InNamespace, "get", "patch")),
+			},
+		},
 		"resize": {
 			Level: Operate,
 			Rules: []Rule{
