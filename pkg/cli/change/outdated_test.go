@@ -25,6 +25,7 @@ const frozenByPolicy = "frozen by policy"
 // stoppingCommands stop a server or discard something, and succeed as dry runs on the fixture of the plans.
 var stoppingCommands = []string{
 	"restart sales", "restart sales sales-2", "reinit sales sales-2", "resize sales --cpu 2",
+	"patch sales --image mssql:new",
 	"scale sales --replicas 2", "hibernate sales", restoreOrders + " --replace",
 }
 

@@ -16,9 +16,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/infra/kube"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/phases/podcheck"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/policy/crashes"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/policy/placement"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/policy/workload"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/server/nodefit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/kubestore"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
@@ -165,7 +165,7 @@ func (r *Runner) canStartAgainOnSameNode(ctx context.Context, sc *scope.Scope, p
 		return false, client.IgnoreNotFound(err)
 	}
 
-	if !workload.ViewNode(node).Ready || kubestore.IsDraining(node) || !placement.Accepts(node, pod.Spec) {
+	if !workload.ViewNode(node).Ready || kubestore.IsDraining(node) || !nodefit.Accepts(node, pod.Spec) {
 		return false, nil
 	}
 

@@ -24,12 +24,12 @@ func (o *Options) resizeAsleep(ctx context.Context, result *change.Result) error
 
 	if resourcesDiffer(o.ServerSpec(), desired) {
 		plan := &change.Plan{
-			Title: fmt.Sprintf("Resize %s/%s: %s", o.Namespace, o.Name, o.describeRequest()),
-			Level: change.Reversible,
+			Title:            fmt.Sprintf("Resize %s/%s: %s", o.Namespace, o.Name, o.describeRequest()),
+			Level:            change.Reversible,
+			ConfirmationText: o.Name,
 		}
-		plan.Add("effect", "only the spec changes; whether the pods fit a node shows at waking")
-		o.addMemoryLine(plan, desired)
-		addEditionLine(plan, desired, o.Status().Version)
+		plan.Add("effect", "only the spec changes; whether a node has room for the pods shows at waking")
+		o.planResources(ctx, plan, desired)
 
 		if err := o.PlanServerSpec(plan, o.applyToSpec); err != nil {
 			return err

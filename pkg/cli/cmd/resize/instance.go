@@ -63,8 +63,7 @@ func (o *Options) resizeInstance(ctx context.Context, result *change.Result) err
 			return err
 		}
 
-		o.addMemoryLine(plan, &desired.Spec.ServerSpec)
-		addEditionLine(plan, &desired.Spec.ServerSpec, instance.Status.Version)
+		o.planResources(ctx, plan, &desired.Spec.ServerSpec)
 		o.AddRollout(ctx, plan)
 	}
 

@@ -35,8 +35,7 @@ func (o *Options) checkAndPlan(
 	}
 
 	if replacesPods {
-		o.addMemoryLine(plan, &desired.Spec.ServerSpec)
-		addEditionLine(plan, &desired.Spec.ServerSpec, group.Status.Version)
+		o.planResources(ctx, plan, &desired.Spec.ServerSpec)
 		o.AddRollout(ctx, plan)
 	}
 
@@ -99,22 +98,6 @@ func (o *Options) checkExpandable(ctx context.Context, className *string) (text 
 	}
 
 	return "StorageClass " + class.Name + " allows expansion", true, nil
-}
-
-// addMemoryLine adds to the plan how much of the new memory SQL Server itself may use.
-func (o *Options) addMemoryLine(plan *change.Plan, desired *v1alpha1.ServerSpec) {
-	if o.memory == nil {
-		return
-	}
-
-	if fixed, ok := desired.MSSQLConf["memory.memorylimitmb"]; ok {
-		plan.Add("memory", "%s; SQL Server itself uses up to %s MB, as set in spec.mssqlConf, and this does not change",
-			o.memory.String(), fixed)
-
-		return
-	}
-
-	plan.Add("memory", "%s; SQL Server itself uses up to %d MB", o.memory.String(), desired.MemoryLimitMB())
 }
 
 // addEditionLine warns in the plan if the edition of SQL Server cannot use all of the requested CPU or memory.

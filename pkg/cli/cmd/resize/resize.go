@@ -45,6 +45,7 @@ func New(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
 The CSI driver expands the volumes of all replicas, without a restart if it supports that.
 Other memory or CPU replaces the pods: secondaries first, each after the previous one has caught up, then one
 switchover, the old primary last. SQL Server's own memory limit follows that of the container.
+A size that fits no node needs the typed name, because it works only if the cluster adds a larger node.
 
 Another StorageClass, or smaller volumes with --rebuild, need a group with a second replica. This command then
 rebuilds one replica at a time, as reinit does: secondaries first, then one switchover, the old primary last.

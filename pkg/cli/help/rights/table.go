@@ -568,6 +568,7 @@ func needsByVerb() map[string]Need {
 				optional(rule("plan from the real sizes of the volumes, and confirm the new ones",
 					"", "persistentvolumeclaims", InNamespace, "list")),
 				optional(rule("check whether a quota has room", "", "resourcequotas", InNamespace, "list")),
+				optional(rule("check whether the new CPU and memory fit a node", "", "nodes", InCluster, "list")),
 				optional(rule("check whether the volumes can be expanded, and that a new StorageClass exists",
 					"storage.k8s.io", "storageclasses", InCluster, "get", "list")),
 				optional(atLevel(Data, rule("with --rebuild or a StorageClass: delete the PVCs",

@@ -12,6 +12,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/policy/placement"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/policy/workload"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/server/nodefit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
@@ -124,7 +125,7 @@ func (f Facts) isUnmounted(mount workload.Mount) bool {
 // its other pods.
 func (f Facts) couldTakeOver(node corev1.Node) bool {
 	excludesNode := func(affinity *corev1.NodeSelector) bool { return !placement.Selects(affinity, &node) }
-	if !placement.Accepts(&node, f.Placement) || slices.ContainsFunc(f.volumeAffinities(), excludesNode) {
+	if !nodefit.Accepts(&node, f.Placement) || slices.ContainsFunc(f.volumeAffinities(), excludesNode) {
 		return false
 	}
 

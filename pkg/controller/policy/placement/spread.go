@@ -9,6 +9,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/policy/workload"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/server/nodefit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/kubestore"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
@@ -69,7 +70,7 @@ func (l Layout) whyCannotMoveToFreeNode(replica string) string {
 	nextPod.Affinity = l.Spec.Affinity // the present pod may be pinned to its node
 	var freeNodes []*corev1.Node
 	for i := range l.Nodes {
-		if node := &l.Nodes[i]; l.isFreeNode(node) && Accepts(node, nextPod) {
+		if node := &l.Nodes[i]; l.isFreeNode(node) && nodefit.Accepts(node, nextPod) {
 			freeNodes = append(freeNodes, node)
 		}
 	}
