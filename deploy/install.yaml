@@ -2523,6 +2523,28 @@ spec:
                     does not start with less'
                   rule: '!has(self.limits) || !(''memory'' in self.limits) || quantity(string(self.limits[''memory''])).compareTo(quantity(''2000Mi''))
                     >= 0'
+              restartWindow:
+                description: When a change that needs restarts is applied. If it is
+                  not set, the rollout begins at once. A requested restart, a failover,
+                  a drain, a repair and a certificate that expires first do not wait.
+                properties:
+                  durationSeconds:
+                    default: 3600
+                    description: Seconds in which a restart can begin. The server
+                      can be down beyond their end.
+                    format: int32
+                    maximum: 604800
+                    minimum: 60
+                    type: integer
+                  schedule:
+                    description: 'When each window opens: five cron fields in spec.timezone,
+                      or in UTC if that is not set. "0 3 * * 6" is Saturday at 03:00.'
+                    maxLength: 200
+                    minLength: 1
+                    type: string
+                required:
+                - schedule
+                type: object
               restoreFrom:
                 description: Backups from which a new server gets its databases, logins
                   and jobs. It acts once, and never on volumes that already have data.

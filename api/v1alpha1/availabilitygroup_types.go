@@ -356,6 +356,10 @@ type SQLServerAvailabilityGroupSpec struct {
 	// How changes of the spec reach the replicas.
 	// +optional
 	Rollout *RolloutSpec `json:"rollout,omitempty"`
+	// When a change that needs restarts is applied. If it is not set, the rollout begins at once. A requested restart, a
+	// failover, a drain, a repair and a certificate that expires first do not wait.
+	// +optional
+	RestartWindow *RestartWindowSpec `json:"restartWindow,omitempty"`
 	// Seconds that a switchover can take. After it, the switchover is aborted.
 	// +kubebuilder:default=60
 	// +kubebuilder:validation:Minimum=10

@@ -5,7 +5,7 @@ import "time"
 // ReasonRestartScheduled means that a change is not applied yet, because its restart waits for spec.restartWindow.
 const ReasonRestartScheduled = "RestartScheduled"
 
-// RestartWindowSpec says when the operator may restart an instance for a change.
+// RestartWindowSpec says when the operator may restart a server for a change.
 type RestartWindowSpec struct {
 	// When each window opens: five cron fields in spec.timezone, or in UTC if that is not set. "0 3 * * 6" is Saturday at 03:00.
 	// +kubebuilder:validation:MinLength=1

@@ -2662,6 +2662,11 @@ func (in *SQLServerAvailabilityGroupSpec) DeepCopyInto(out *SQLServerAvailabilit
 		*out = new(RolloutSpec)
 		**out = **in
 	}
+	if in.RestartWindow != nil {
+		in, out := &in.RestartWindow, &out.RestartWindow
+		*out = new(RestartWindowSpec)
+		**out = **in
+	}
 	in.PreStopFailover.DeepCopyInto(&out.PreStopFailover)
 	in.Listener.DeepCopyInto(&out.Listener)
 	in.ReadOnlyListener.DeepCopyInto(&out.ReadOnlyListener)

@@ -55,6 +55,15 @@ func (v View) Meta() *metav1.ObjectMeta {
 	return &v.Group.ObjectMeta
 }
 
+// RestartWindow returns spec.restartWindow, or nil.
+func (v View) RestartWindow() *v1alpha1.RestartWindowSpec {
+	if v.Instance != nil {
+		return v.Instance.Spec.RestartWindow
+	}
+
+	return v.Group.Spec.RestartWindow
+}
+
 // ServerSpec points to the part of the spec that both kinds have.
 func (v View) ServerSpec() *v1alpha1.ServerSpec {
 	if v.Instance != nil {

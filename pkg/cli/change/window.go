@@ -14,11 +14,14 @@ import (
 // AddRestartWindow says in the plan that a restart waits for spec.restartWindow, if it would. If the window is invalid,
 // it refuses a change that is certain to need a restart.
 func (c *Call) AddRestartWindow(plan *Plan, needsRestart bool) error {
-	if c.Instance == nil || c.Instance.Spec.RestartWindow == nil {
+	spec := c.RestartWindow()
+	if spec == nil {
 		return nil
 	}
 
-	spec := c.Instance.Spec.RestartWindow
+	// A server that is down, or a group that is still being created, does not wait.
+	hasClients := c.Status().Phase == v1alpha1.PhaseRunning || (c.Group != nil && c.Group.Status.InitializationComplete)
+
 	restartCommand := c.Command("restart", c.Name)
 	windows, err := cron.ParseWindows(spec.Schedule, c.ServerSpec().Timezone, spec.Duration())
 	now := c.Now().Time
@@ -29,7 +32,7 @@ func (c *Call) AddRestartWindow(plan *Plan, needsRestart bool) error {
 			"cannot %s %s, because its restart window never opens: %v", c.Verb, c.Name, err)
 	case err != nil:
 		plan.Add("waits", "a restart waits until you correct spec.restartWindow, or run: %s", restartCommand)
-	case !windows.At(now).IsOpenAt(now) && c.Status().Phase == v1alpha1.PhaseRunning:
+	case !windows.At(now).IsOpenAt(now) && hasClients:
 		plan.Add("waits", "a restart waits for the window that opens at %s. To restart earlier: %s",
 			humanize.RFC3339(windows.At(now).Start), restartCommand)
 	}
@@ -51,7 +54,7 @@ func FindScheduledRestart(view server.View, volumesAreExpanding bool) *metav1.Co
 	return nil
 }
 
-// Postpone ends the wait for a change that goes on later, in its restart window or after a command of the user.
+// Postpone ends the wait for a change that continues later, in its restart window or after a command of the user.
 func (p *Progress) Postpone(reason, message string) {
 	p.Warn("%s", message)
 	p.StopTracking()

@@ -179,6 +179,7 @@ func (r *Reconciler) runUpkeep(
 
 	// Collect the inputs of the phases, which create and update the objects.
 	sc.Restart = scope.GroupRestart(group)
+	sc.NoteWindow(r.Clock.Now())
 	sc.ReadersLabeled = r.readerMemory.Settled(group.UID, r.Clock.Now())
 	sc.NoteMissingFields(r.MissingFields(ctx, "SQLServerAvailabilityGroup"))
 	sc.RestartRefused = scope.RestartRefusal(sc.Restart, group)

@@ -14,6 +14,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/policy/workload"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/status"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/status/expiry"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
@@ -100,7 +101,30 @@ func (r *Reconciler) advanceRollout(
 	rollout := rolloutFacts(facts, outdated)
 	upgrade := upgradeFacts(facts)
 
-	return r.replaceNext(ctx, sc, upgrade.Apply(rollout, sc.Outdated), facts)
+	return r.replaceNext(ctx, sc, applyRestartWindow(upgrade.Apply(rollout, sc.Outdated), facts), facts)
+}
+
+// applyRestartWindow returns the rollout without the pods that wait for spec.restartWindow. If nothing else is left to
+// do, it records that wait for the status.
+func applyRestartWindow(rollout workload.RolloutFacts, facts status.GroupFacts) workload.RolloutFacts {
+	sc := facts.Scope
+	certificates := expiry.Facts{Scope: sc, Report: facts.Report, Now: facts.Now}
+	repairs := slices.Concat(sc.OldTokens, sc.Expiries.Rejected, sc.Releasing)
+
+	closedFor := slices.DeleteFunc(slices.Clone(rollout.Outdated), func(name string) bool {
+		expires := certificates.SupersededCertificateExpiry(name)
+		return slices.Contains(repairs, name) || !sc.IsWindowClosedFor(name, expires, facts.Now)
+	})
+	remaining, postponed := workload.PostponeToWindow(rollout, closedFor)
+
+	step := facts.Group.Status.Rollout
+	isReplicaRestarting := step != nil && step.DeletedAt != nil
+
+	if len(postponed) > 0 && len(remaining.Outdated) == 0 && !isReplicaRestarting {
+		sc.ScheduleRestarts(postponed, facts.Now)
+	}
+
+	return remaining
 }
 
 // podToRepairOutOfTurn returns an outdated pod that does not start, or nil. It may be the primary's, for which the

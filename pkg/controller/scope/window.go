@@ -14,7 +14,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// RestartWindow is the state of an instance's spec.restartWindow. The zero value restricts nothing.
+// RestartWindow is the state of spec.restartWindow. The zero value restricts nothing.
 type RestartWindow struct {
 	// CurrentOrNext is the window that is open or opens next, and Following the one after it. Both are zero if the
 	// spec is Invalid.
@@ -24,9 +24,9 @@ type RestartWindow struct {
 	Scheduled string
 }
 
-// NoteWindow reads spec.restartWindow of an instance.
+// NoteWindow reads spec.restartWindow.
 func (s *Scope) NoteWindow(now time.Time) {
-	spec := s.Server.Instance.Spec.RestartWindow
+	spec := s.Server.RestartWindow()
 	if spec == nil {
 		return
 	}
@@ -46,9 +46,20 @@ func (s *Scope) NoteWindow(now time.Time) {
 }
 
 // AwaitsWindow reports whether the restart of an outdated pod must wait for spec.restartWindow to open. If so, it
-// records a message for the status. expires is when the server's certificate expires, because an expiry can justify an
-// earlier restart. It is zero if a restart would bring no newer certificate.
+// records a message for the status. expires is as for IsWindowClosedFor.
 func (s *Scope) AwaitsWindow(replica string, expires, now time.Time) bool {
+	mustWait := s.IsWindowClosedFor(replica, expires, now)
+	if mustWait {
+		s.ScheduleRestarts([]string{replica}, now)
+	}
+
+	return mustWait
+}
+
+// IsWindowClosedFor reports whether spec.restartWindow is closed, and applies to the restart of an outdated pod.
+// expires is when the server's certificate expires, because an expiry can justify an earlier restart. It is zero if a
+// restart would bring no newer certificate.
+func (s *Scope) IsWindowClosedFor(replica string, expires, now time.Time) bool {
 	window := &s.Window
 	if *window == (RestartWindow{}) || window.CurrentOrNext.IsOpenAt(now) {
 		return false
@@ -61,25 +72,33 @@ func (s *Scope) AwaitsWindow(replica string, expires, now time.Time) bool {
 
 	needsSpace := slices.Contains(s.Remount, replica) &&
 		meta.IsStatusConditionTrue(s.Server.Status().Conditions, v1alpha1.ConditionStoragePressure)
-	if needsSpace || window.isTooLateForCertificate(expires, now) {
-		return false
-	}
+
+	return !needsSpace && !window.isTooLateForCertificate(expires, now)
+}
+
+// ScheduleRestarts records for the status that the replicas wait for the restart window, and asks for a pass when it
+// opens. replicas must not be empty.
+func (s *Scope) ScheduleRestarts(replicas []string, now time.Time) {
+	window := &s.Window
 
 	restartCommand := advice.For(s.Server.Namespace, s.Server.Name).Restart()
 	if window.Invalid {
 		s.HoldRollout("spec.restartWindow is invalid",
 			advice.Do("To restart now", restartCommand).Interrupting("all sessions are closed"))
 
-		return true
+		return
+	}
+
+	who := replicas[0] + " restarts"
+	if len(replicas) > 1 {
+		who = "each of " + humanize.Names(replicas) + " restarts"
 	}
 
 	window.Scheduled = fmt.Sprintf(
-		"a change is not applied yet: %s restarts in the window that opens at %s, because %s. To restart now: %s",
-		replica, humanize.RFC3339(window.CurrentOrNext.Start), s.ReplaceReason(replica), restartCommand,
+		"a change is not applied yet: %s in the window that opens at %s, because %s. To restart now: %s",
+		who, humanize.RFC3339(window.CurrentOrNext.Start), s.ReplaceReason(replicas[0]), restartCommand,
 	)
 	s.Requeue(window.CurrentOrNext.Start.Sub(now))
-
-	return true
 }
 
 // isTooLateForCertificate reports whether a certificate would expire before the next restart window ends, so that the

@@ -122,6 +122,7 @@ func judgeRollingChange(f GroupFacts) Verdict {
 // many pods are updated, and what the rollout is doing or waiting for.
 func judgeRolloutProgress(f GroupFacts) Verdict {
 	message := updatedPodsText(f)
+	stored := FindCondition(f.Group.Status.Conditions, v1alpha1.ConditionRollingChange)
 
 	switch {
 	case f.Scope.Paused:
@@ -134,6 +135,11 @@ func judgeRolloutProgress(f GroupFacts) Verdict {
 		return trueVerdict(v1alpha1.ReasonRolloutInProgress, message+"; "+f.Scope.Replacing+" is being replaced")
 	case f.Scope.WhyRolloutWaits.Sentence != "":
 		return waitingVerdict(f.Scope.WhyRolloutWaits, message, stepsPastDatabase(f)...)
+	case f.Scope.Window.Scheduled != "":
+		return trueVerdict(v1alpha1.ReasonRestartScheduled, f.Scope.Window.Scheduled)
+	// Without an observation the pass has not checked the restart window, so the stored verdict stays.
+	case f.Report == nil && stored.Reason == v1alpha1.ReasonRestartScheduled:
+		return storedVerdict(stored)
 	}
 
 	return trueVerdict(v1alpha1.ReasonRolloutInProgress, message)

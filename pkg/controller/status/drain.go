@@ -93,7 +93,10 @@ func (f GroupFacts) whyStaysOnNode(replica string) string {
 // verdict that is already True, as for a rollout, stays. It changes and returns the same map.
 func withBlockedDrain(verdicts map[string]Verdict, drain *v1alpha1.DrainStatus) map[string]Verdict {
 	blockedForLong := drain != nil && drain.Reason == v1alpha1.ReasonDrainWaits
-	if blockedForLong && verdicts[v1alpha1.ConditionRollingChange].status != metav1.ConditionTrue {
+	rollout := verdicts[v1alpha1.ConditionRollingChange]
+
+	// Restarts that wait for their window would hide the drain for days.
+	if blockedForLong && (rollout.status != metav1.ConditionTrue || rollout.reason == v1alpha1.ReasonRestartScheduled) {
 		verdicts[v1alpha1.ConditionRollingChange] = trueVerdict(drain.Reason, drain.Message).
 			asProblem(diagnosis.ChangeWaits)
 	}

@@ -145,12 +145,12 @@ func healthyEntries() []Entry {
 			Code:  "MSSQL0019",
 			Name:  "RestartScheduled",
 			Title: "Restart waits for its window",
-			Summary: "A change to an instance needs a restart, which waits until spec.restartWindow opens. " +
+			Summary: "A change needs a restart, which waits until spec.restartWindow opens. " +
 				"Until then the server runs with its previous settings.",
 			Look: follow,
 			Do: []string{
 				"No action needed: the operator restarts the server in the window.",
-				"To apply the change now, with downtime during the restart: kubectl mssql restart NAME",
+				"To apply the change now, with an outage: kubectl mssql restart NAME",
 			},
 		},
 		{

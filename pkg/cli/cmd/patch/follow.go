@@ -128,7 +128,7 @@ func findCurrentFailure(view server.View, conditionType string) *metav1.Conditio
 	return found
 }
 
-// describeStepOfUser returns what the user must do for the rollout to go on, or "" if it does not wait for the user.
+// describeStepOfUser returns what the user must do for the rollout to continue, or "" if it does not wait for the user.
 func (o *Options) describeStepOfUser(view server.View) string {
 	rollout := meta.FindStatusCondition(view.Status().Conditions, v1alpha1.ConditionRollingChange)
 	if rollout == nil || rollout.Reason != v1alpha1.ReasonRolloutWaits {

@@ -1,8 +1,10 @@
 package patch_test
 
 import (
+	"fmt"
 	"strings"
 	"testing"
+	"time"
 
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -32,6 +34,11 @@ func onOldImage(g *group) {
 
 func automatic(g *group) {
 	g.Spec.Rollout = &v1alpha1.RolloutSpec{MajorVersion: v1alpha1.MajorVersionAutomatic}
+}
+
+func withClosedWindow(g *group) {
+	inHalfAYear := fmt.Sprintf("0 3 1 %d *", (time.Now().Month()+5)%12+1)
+	g.Spec.RestartWindow = &v1alpha1.RestartWindowSpec{Schedule: inHalfAYear, DurationSeconds: 3600}
 }
 
 func reporting(kind string, status metav1.ConditionStatus, reason string) verbtest.GroupEdit {
@@ -81,6 +88,11 @@ func TestPatch_PlanSaysWhetherItCanBeUndone(t *testing.T) {
 			edits: []verbtest.GroupEdit{automatic},
 			says:  []string{"may have a newer major version", "type sales"},
 		},
+		"a closed window": {
+			image: newImage,
+			edits: []verbtest.GroupEdit{withClosedWindow},
+			says:  []string{"waits for the window that opens at"},
+		},
 		"back from a refused image": {
 			image: oldImage,
 			edits: []verbtest.GroupEdit{func(g *group) { g.Spec.Image = "typo" }},
@@ -129,6 +141,14 @@ func TestPatch_EndsAsTheOperatorReports(t *testing.T) {
 			},
 			code: exit.Refused,
 			says: []string{"cannot patch sales: the cause", "to undo: kubectl mssql " + undo},
+		},
+		"the restarts wait for the window": {
+			image: newImage,
+			operator: []verbtest.GroupEdit{
+				accepting(newBuild),
+				reporting(v1alpha1.ConditionRollingChange, metav1.ConditionTrue, v1alpha1.ReasonRestartScheduled),
+			},
+			says: []string{`"reason": "RestartScheduled"`, `"result": "Running"`},
 		},
 		"the switchover is left to the user": {
 			image:    majorImage,

@@ -39,6 +39,10 @@ func (o *Options) checkAndPlan(
 		o.AddRollout(ctx, plan)
 	}
 
+	if err := o.AddRestartWindow(plan, replacesPods); err != nil {
+		return nil, err
+	}
+
 	plan.Detail("after", "the operator continues without this command")
 
 	return plan, o.PlanServerSpec(plan, o.applyToSpec)

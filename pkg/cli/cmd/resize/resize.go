@@ -333,6 +333,14 @@ func (o *Options) followGroup(ctx context.Context, result *change.Result, before
 			return false, err
 		}
 
+		_, pending := o.describeExpansions(group, nil)
+
+		scheduled := change.FindScheduledRestart(server.Of(group), pending != "")
+		if scheduled != nil && !o.isGroupResized(group) {
+			progress.Postpone(scheduled.Reason, scheduled.Message)
+			return true, nil
+		}
+
 		if !o.Wait {
 			progress.Done("accepted; the operator continues in the background")
 			result.Result = change.ResultRunning

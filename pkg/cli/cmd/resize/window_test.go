@@ -113,3 +113,17 @@ func TestResize_SaysThatTheRestartWaitsForTheWindow(t *testing.T) {
 		})
 	}
 }
+
+func TestResize_OfAGroupEndsWhenItsRestartsAreScheduled(t *testing.T) {
+	t.Parallel()
+
+	group := verbtest.Sales()
+	group.Spec.RestartWindow = &v1alpha1.RestartWindowSpec{
+		Schedule:        fmt.Sprintf("0 3 1 %d *", (time.Now().Month()+5)%12+1),
+		DurationSeconds: 3600,
+	}
+	api := verbtest.StartResponding(t, group, verbtest.WithRollout(v1alpha1.ReasonRestartScheduled))
+
+	verbtest.Run(t, api, strings.Fields("resize sales --memory 4Gi --yes -o json --timeout 20s")...).
+		Want(t, exit.OK, "a restart waits for the window", `"reason": "RestartScheduled"`)
+}

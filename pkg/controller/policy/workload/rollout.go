@@ -123,6 +123,38 @@ func NextRollout(f RolloutFacts) (replica string, whyWaiting advice.Explanation)
 	return f.planPrimaryReplacement()
 }
 
+// PostponeToWindow takes the replicas that wait for the restart window out of a rollout. closedFor lists the outdated
+// replicas for which that window is closed. The pods that remain are replaced in the usual order, so that a requested
+// restart of the primary does not wait for secondaries that are postponed.
+func PostponeToWindow(f RolloutFacts, closedFor []string) (remaining RolloutFacts, postponed []string) {
+	// A change that has failed replaces no working pod anyway, and the status must keep saying why.
+	if f.TrialFailure != "" {
+		return f, nil
+	}
+
+	for _, name := range f.Outdated {
+		isRepair := slices.Contains(f.Broken, name) || slices.Contains(f.TooOldForPrimary, name)
+		if slices.Contains(closedFor, name) && !isRepair {
+			postponed = append(postponed, name)
+		}
+	}
+
+	// The window brings no restart that only a person can start, so it is not what such a rollout waits for.
+	needsNoPerson := func(name string) bool {
+		lacksSwitchover := name == f.Holder && !f.PrimaryIsOnlyDataReplica && f.WhyNoSwitchover.Sentence != ""
+		return !lacksSwitchover && f.AwaitingPerson[name].Sentence == ""
+	}
+	if !slices.ContainsFunc(postponed, needsNoPerson) {
+		return f, nil
+	}
+
+	f.Outdated = slices.DeleteFunc(slices.Clone(f.Outdated), func(name string) bool {
+		return slices.Contains(postponed, name)
+	})
+
+	return f, slices.DeleteFunc(postponed, func(name string) bool { return !needsNoPerson(name) })
+}
+
 // planPrimaryReplacement returns the primary if a rollout may now replace its pod, or else why it must wait. Deleting
 // that pod causes a switchover, so another replica must be able to take over. If the settings allow no switchover, a
 // person must have requested the restart.
