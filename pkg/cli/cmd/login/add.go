@@ -3,7 +3,6 @@ package login
 import (
 	"context"
 	"fmt"
-	"slices"
 	"strings"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -16,34 +15,22 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/topics/connection"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/topics/declared"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
 // addOptions holds the arguments and flags of `login add`.
 type addOptions struct {
 	change.Call
-	login                    string
-	databases, roles, grants []string
-	// permissions are the parsed grants.
-	permissions []ag.UserPermission
+	login         string
+	databases     []string
+	roles, grants *rightsFlag
+	// access is what the flags give to the login.
+	access []v1alpha1.LoginDatabase
 }
 
 // Run adds the login.
 func (o *addOptions) Run(ctx context.Context) error {
-	if len(o.roles) > 0 && len(o.databases) == 0 {
-		return exit.Errorf(exit.Usage, "add --database DATABASE", "--role needs --database: roles belong to databases")
-	}
-
-	if len(o.grants) > 0 && len(o.databases) == 0 {
-		return exit.Errorf(
-			exit.Usage,
-			"add --database DATABASE",
-			"--grant needs --database: grants belong to databases",
-		)
-	}
-
 	var err error
-	if o.permissions, err = parseGrants(o.grants); err != nil {
+	if o.access, err = o.parseAccess(); err != nil {
 		return err
 	}
 
@@ -90,7 +77,7 @@ func (o *addOptions) currentAndDesiredLogin(
 		}
 	}
 
-	desired.Spec.Databases = o.addRights(desired.Spec.Databases)
+	desired.Spec.Databases = addAccess(desired.Spec.Databases, o.access)
 
 	return current, desired, o.checkPassword(ctx, desired)
 }
@@ -106,34 +93,6 @@ func (o *addOptions) checkPassword(ctx context.Context, login *v1alpha1.SQLServe
 	secret := client.ObjectKey{Namespace: o.Namespace, Name: name}
 
 	return connection.CheckPasswordSecret(ctx, o.Client, o.Streams, secret, key)
-}
-
-// addRights adds the roles and grants of the flags in each of their databases to the access list of a login, and
-// returns the list. What is already listed is not repeated.
-func (o *addOptions) addRights(access []v1alpha1.LoginDatabase) []v1alpha1.LoginDatabase {
-	for _, name := range o.databases {
-		i := slices.IndexFunc(access, func(d v1alpha1.LoginDatabase) bool { return d.Name == name })
-		if i < 0 {
-			i = len(access)
-			access = append(access, v1alpha1.LoginDatabase{Name: name})
-		}
-
-		for _, permission := range o.permissions {
-			access[i].Grants = v1alpha1.AddGrant(
-				access[i].Grants,
-				v1alpha1.Permission(permission.Name),
-				permission.Schema,
-			)
-		}
-
-		for _, role := range o.roles {
-			if !slices.Contains(access[i].Roles, role) {
-				access[i].Roles = append(access[i].Roles, role)
-			}
-		}
-	}
-
-	return access
 }
 
 // addToPlan describes in the plan the login's access and its connection Secret.

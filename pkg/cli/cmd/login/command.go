@@ -39,6 +39,9 @@ its users in the databases, and a Secret with everything that the application ne
 object, the databases, roles and grants are added to those that it has.`,
 		Example: fmt.Sprintf(`  %[1]s login add demo web --database orders --role db_datareader --role db_datawriter
 
+  # Own one database, and read another
+  %[1]s login add demo bill --role billing:db_owner --role orders:db_datareader
+
   # Run all procedures, and read the schema app
   %[1]s login add demo web --database orders --grant EXECUTE --grant SELECT:app
 
@@ -53,15 +56,17 @@ object, the databases, roles and grants are added to those that it has.`,
 		},
 	}
 	cmd.Flags().StringArrayVar(&o.databases, "database", nil, "Database that the login may use; repeat it for more")
-	cmd.Flags().StringArrayVar(&o.roles, "role", nil,
-		"Role in each of these databases, such as db_datareader; repeat it for more")
+	cmd.Flags().StringArray("role", nil,
+		"ROLE in each of these databases, such as db_datareader, or DATABASE:ROLE in one; repeat it for more")
 	complete.Flag(cmd, "role", "db_datareader", "db_datawriter", "db_ddladmin", "db_owner", "db_accessadmin",
 		"db_securityadmin",
 		"db_backupoperator", "db_denydatareader", "db_denydatawriter")
-	cmd.Flags().StringArrayVar(&o.grants, "grant", nil,
+	cmd.Flags().StringArray("grant", nil,
 		"PERMISSION or PERMISSION:SCHEMA in each of these databases; repeat it for more. Permissions: "+
 			strings.Join(ag.DeclarablePermissions, ", "))
 	complete.Flag(cmd, "grant", ag.DeclarablePermissions...)
+	o.roles = newRightsFlag(cmd.Flags().Lookup("role"), &o.databases)
+	o.grants = newRightsFlag(cmd.Flags().Lookup("grant"), &o.databases)
 	o.AddTo(cmd, 5*time.Minute)
 
 	return cmd

@@ -93,7 +93,7 @@ func TestAdd(t *testing.T) {
 			databases: "orders db_datareader db_datawriter, crm db_datareader db_datawriter",
 		},
 		"more for one that is there": {
-			args:      "login add sales web --database orders --role db_datawriter --database crm",
+			args:      "login add sales web --database orders --database crm --role db_datawriter",
 			there:     true,
 			message:   "it can be used",
 			says:      "it can be used",
