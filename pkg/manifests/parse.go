@@ -22,7 +22,7 @@ func Parse(text []byte) ([]*unstructured.Unstructured, error) {
 	var objects []*unstructured.Unstructured
 	for i, doc := range docs {
 		object := &unstructured.Unstructured{}
-		if err := yaml.Unmarshal(doc, &object.Object); err != nil {
+		if err := yaml.UnmarshalStrict(doc, &object.Object); err != nil {
 			return nil, fmt.Errorf("read manifest %d: %w", i+1, err)
 		}
 

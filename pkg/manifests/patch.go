@@ -41,7 +41,7 @@ func applyPatches(objects []*unstructured.Unstructured, patches []string) error 
 // its object by kind and name, and optionally by namespace.
 func applyPatch(scheme *runtime.Scheme, objects []*unstructured.Unstructured, text string) error {
 	patch := &unstructured.Unstructured{}
-	if err := yaml.Unmarshal([]byte(text), &patch.Object); err != nil {
+	if err := yaml.UnmarshalStrict([]byte(text), &patch.Object); err != nil {
 		return fmt.Errorf("it is not a YAML object: %w", err)
 	}
 
@@ -142,7 +142,7 @@ func SplitPatches(text []byte) ([]string, error) {
 	patches := make([]string, 0, len(docs))
 	for _, doc := range docs {
 		fields := map[string]any{}
-		if err := yaml.Unmarshal(doc, &fields); err != nil {
+		if err := yaml.UnmarshalStrict(doc, &fields); err != nil {
 			return nil, fmt.Errorf("read the patches: %w", err)
 		}
 

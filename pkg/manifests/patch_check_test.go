@@ -22,9 +22,10 @@ func TestPatch_AMistakeIsNamed(t *testing.T) {
 		pod + "      containers: [{name: proxy, image: proxy}]": "",
 		`  replicas: "3"`: "spec.replicas must be of type int32, got a string; " +
 			"write the value without quotes",
-		"  replicas:\u00a03\n  paused: true": "line 6 has the invisible character U+00A0",
-		"\u00a0\u00a0replicas: 3":            "line 6 has the invisible character U+00A0",
-		"  \u200breplicas: 3":                "U+200B",
+		"  replicas:\u00a03\n  paused: true":                                   "line 6 has the invisible character U+00A0",
+		"\u00a0\u00a0replicas: 3":                                              "line 6 has the invisible character U+00A0",
+		pod + "      priorityClassName: a\n    spec: {hostname: b}":            `key "spec" already set`,
+		"  \u200breplicas: 3":                                                  "U+200B",
 		"  template:\n    metadata:\n      annotations:\n        a: 3\u00a0km": "",
 	} {
 		o := manifests.Default()
@@ -36,5 +37,14 @@ func TestPatch_AMistakeIsNamed(t *testing.T) {
 		if (err == nil) != (says == "") || (err != nil && !strings.Contains(err.Error(), says)) {
 			t.Errorf("%q: got %v, want %q", spec, err, says)
 		}
+	}
+}
+
+func TestParse_RefusesARepeatedKey(t *testing.T) {
+	t.Parallel()
+
+	const text = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a}\ndata: {a: b}\ndata: {c: d}"
+	if _, err := manifests.Parse([]byte(text)); err == nil {
+		t.Error("the first data was dropped")
 	}
 }
