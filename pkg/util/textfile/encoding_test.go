@@ -2,6 +2,7 @@ package textfile
 
 import (
 	"bytes"
+	"errors"
 	"strings"
 	"testing"
 	"unicode/utf8"
@@ -32,6 +33,8 @@ func FuzzDecode_WithAnEncoding_GivesTheWholeTextOrRefuses(f *testing.F) {
 		f.Add([]byte("a\x00\n\x00\x00\xd8b\x00"), choice)
 		f.Add([]byte("\x93\xfa\x96\x7b\n\x81"), choice)
 		f.Add([]byte("ab\rcd"), choice)
+		f.Add([]byte("Müller\n"), choice)
+		f.Add([]byte("Müller\nM\xfcller"), choice)
 	}
 
 	f.Fuzz(func(t *testing.T, file []byte, choice uint8) {
@@ -58,7 +61,14 @@ func FuzzDecode_WithAnEncoding_GivesTheWholeTextOrRefuses(f *testing.F) {
 		}
 
 		got, err := Decode("a.sql", file, named.name)
-		if (err == nil) != isText {
+
+		isUTF8Text := utf8.Valid(file) && !bytes.Contains(file, []byte{0})
+		isAmbiguous := named.encoding != unicode.UTF8 && isUTF8Text && utf8.RuneCount(file) < len(file)
+		if errors.Is(err, ErrAmbiguous) != isAmbiguous {
+			t.Fatalf("%q in %s: is ambiguous: %t, and the error is %v", file, named.name, isAmbiguous, err)
+		}
+
+		if !isAmbiguous && (err == nil) != isText {
 			t.Fatalf("%q in %s: is text: %t, and the error is %v", file, named.name, isText, err)
 		}
 

@@ -46,6 +46,10 @@ const utf8Name = "UTF-8"
 //
 // If the content is not text in that encoding, the error is an [*Error] that names fileName and the line.
 func Decode(fileName string, content []byte, encodingName string) (string, error) {
+	if err := CheckUnambiguous(fileName, bytes.NewReader(content), encodingName); err != nil {
+		return "", err
+	}
+
 	var text strings.Builder
 	for line, err := range Lines(fileName, bytes.NewReader(content), encodingName) {
 		if err != nil {

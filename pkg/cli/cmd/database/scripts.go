@@ -125,6 +125,9 @@ func (f *scriptFiles) readText(path string) (string, error) {
 	}
 
 	text, err := textfile.Decode(path, content, f.encoding)
+	if errors.Is(err, textfile.ErrAmbiguous) {
+		return "", exit.With(exit.Usage, textfile.AmbiguousHint, err)
+	}
 
 	return text, exit.With(exit.Usage, "save it as UTF-8, or name its encoding, such as --encoding windows-1252", err)
 }

@@ -154,6 +154,10 @@ func (o *Options) asUsageError(err error) error {
 		return err
 	}
 
+	if errors.Is(err, textfile.ErrAmbiguous) {
+		return exit.With(exit.Usage, textfile.AmbiguousHint, err)
+	}
+
 	if e, ok := errors.AsType[*textfile.Error](err); ok && e.Guess != "" {
 		return exit.With(exit.Usage, "save it as UTF-8, or name its encoding, such as --encoding "+e.Guess, err)
 	}

@@ -35,6 +35,8 @@ type file struct {
 	// info is nil for a copy of a stream.
 	info        fs.FileInfo
 	blockHashes []uint64
+	// hasClearEncoding is true once checkEncoding has accepted the file.
+	hasClearEncoding bool
 }
 
 // New returns an empty set of files. encoding applies to the files that have no byte order mark. The caller must close
@@ -129,20 +131,43 @@ func (f *Files) newSource(name string, file *file) sqlcmd.Source {
 	return sqlcmd.Source{
 		Path: name,
 		Lines: func(yield func(string, error) bool) {
+			if err := f.checkEncoding(name, file); err != nil {
+				yield("", err)
+				return
+			}
+
 			content, err := file.open()
 			if err != nil {
 				yield("", fmt.Errorf("read the script: %w", err))
 				return
 			}
 			defer content.Close()
-			textfile.Lines(name, &verifier{
-				ctx:   f.ctx,
-				from:  content,
-				file:  file,
-				block: make([]byte, blockSize),
-			}, f.encoding)(yield)
+			textfile.Lines(name, f.newVerifier(content, file), f.encoding)(yield)
 		},
 	}
+}
+
+// checkEncoding refuses a file that the named encoding may garble. It reads ahead, because a script can end itself
+// before its last line.
+func (f *Files) checkEncoding(name string, file *file) error {
+	if f.encoding == "" || file.hasClearEncoding {
+		return nil
+	}
+
+	content, err := file.open()
+	if err != nil {
+		return fmt.Errorf("read the script: %w", err)
+	}
+	defer content.Close()
+
+	err = textfile.CheckUnambiguous(name, f.newVerifier(content, file), f.encoding)
+	file.hasClearEncoding = err == nil
+
+	return err
+}
+
+func (f *Files) newVerifier(content io.Reader, file *file) *verifier {
+	return &verifier{ctx: f.ctx, from: content, file: file, block: make([]byte, blockSize)}
 }
 
 const blockSize = 64 << 10

@@ -98,3 +98,25 @@ func TestKeep_CanBeInterruptedWhileThePipeIsSilent(t *testing.T) {
 		t.Error(err)
 	}
 }
+
+func TestFiles_RefuseUTF8UnderAnotherNameBeforeTheFirstLine(t *testing.T) {
+	t.Parallel()
+
+	files := New(t.Context(), "windows-1252")
+	defer files.Close()
+
+	for content, want := range map[string]string{
+		"GO\nMüller":       "",
+		"GO\nM\xfcller":    "GO\nMüller",
+		"\ufeffGO\nMüller": "GO\nMüller",
+	} {
+		source, err := files.Keep("a.sql", strings.NewReader(content))
+		if err != nil {
+			t.Fatal(err)
+		}
+
+		if got, err := read(source); got != want || (err != nil) != (want == "") {
+			t.Errorf("%q gives %q, %v", content, got, err)
+		}
+	}
+}
