@@ -125,7 +125,8 @@ func judgeIntegrity(s *section, integrity *v1alpha1.IntegrityStatus, program cmd
 		s.addNote(CodeUnchecked, "integrity",
 			humanize.Count(int(integrity.UncheckedCount), "database")+" without a restore test or DBCC CHECKDB"+within+
 				": "+
-				backups.Printable(strings.Join(integrity.Unchecked, ", ")), program.Name+" explain "+CodeUnchecked)
+				backups.Printable(humanize.Some(integrity.Unchecked, maxNamedDatabases)),
+			program.Name+" explain "+CodeUnchecked)
 	}
 }
 
@@ -174,6 +175,9 @@ func judgeRecoveryKey(s *section, name string, saved bool, readErr error, progra
 	}
 }
 
+// maxNamedDatabases keeps a row short on a server with many databases.
+const maxNamedDatabases = 5
+
 // newDatabaseAge is how long the status of a server can lack a new database: its instance manager checks once a minute,
 // and the operator at least every five minutes.
 const newDatabaseAge = 6 * time.Minute
@@ -198,6 +202,6 @@ func judgeNewDatabases(s *section, server metav1.Object, databases []v1alpha1.SQ
 	if len(names) > 0 {
 		s.addNote(CodeUnchecked, "new databases",
 			"the rows about backups and integrity may not cover these yet: "+
-				backups.Printable(strings.Join(names, ", ")), "check again in a few minutes")
+				backups.Printable(humanize.Some(names, maxNamedDatabases)), "check again in a few minutes")
 	}
 }

@@ -131,3 +131,19 @@ func TestHints_NameTheToolThatWouldUndoThem(t *testing.T) {
 		t.Errorf("only the change of the spec must name Flux: %+v", rows)
 	}
 }
+
+func TestNewDatabases_AreCountedIfTheyAreMany(t *testing.T) {
+	t.Parallel()
+
+	var database v1alpha1.SQLServerDatabase
+	database.Name = "orders"
+	database.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionReady, Status: metav1.ConditionTrue}}
+
+	s := &section{}
+	databases := slices.Repeat([]v1alpha1.SQLServerDatabase{database}, 100)
+	judgeNewDatabases(s, &metav1.ObjectMeta{}, databases, metav1.Time{}.Time)
+
+	if got := s.rows[0].Message; !strings.HasSuffix(got, "orders and 95 more") {
+		t.Error(got)
+	}
+}
