@@ -64,6 +64,7 @@ const (
 	ReasonSecretMissing           = "SecretMissing"
 	ReasonSecretKeyMissing        = "SecretKeyMissing"
 	ReasonWeakPassword            = "WeakPassword"
+	ReasonPasswordNotText         = "PasswordNotText"
 	ReasonImagePullFailed         = "ImagePullFailed"
 	ReasonUnschedulable           = "Unschedulable"
 	ReasonServerDoesNotStart      = "ServerDoesNotStart"

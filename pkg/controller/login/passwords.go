@@ -101,7 +101,7 @@ func (r *Reconciler) loadPasswords(
 
 	passwords.flaw = passwordflaw.InSecret(login.Namespace, name, key, secret.Data[key])
 	if !isText(password) {
-		return passwords, newProblem(v1alpha1.ReasonWeakPassword,
+		return passwords, newProblem(v1alpha1.ReasonPasswordNotText,
 			"the password in the key %s of Secret %s is not text: it %s. "+
 				"The login gets the password when you correct the Secret. %s",
 			key, name, passwords.flaw.Cause, passwords.flaw.Remedy()), nil

@@ -317,7 +317,7 @@ func TestReconcile_TheSecretCanBeTheEnvironment(t *testing.T) {
 
 	for _, key := range []string{"latin1", "nul"} {
 		w.change("web", func(l *v1alpha1.SQLServerLogin) { l.Spec.PasswordSecretRef.Key = key })
-		w.wants(w.pass("web"), "False", "WeakPassword", "the key "+key+" of Secret mine is not text")
+		w.wants(w.pass("web"), "False", "PasswordNotText", "the key "+key+" of Secret mine is not text")
 
 		if got := w.read("web-connection")["password"]; got != printable() {
 			t.Errorf("applications get %q", got)

@@ -361,6 +361,21 @@ func environmentEntries() []Entry {
 			},
 		},
 		{
+			Code:  "MSSQL1031",
+			Name:  "PasswordNotText",
+			Title: "Password in a wrong encoding",
+			Summary: "The password in the Secret of a login is not text in UTF-8. " +
+				"An editor or a shell may have saved it as UTF-16 or in a code page of Windows.",
+			Steps: []Step{
+				do("Put the password into the Secret again, as UTF-8 in base64", kubectl("edit", "secret", "SECRET")),
+			},
+			Meaning: Meaning{
+				Impact:  SpecRefused,
+				EndedBy: v1alpha1.WaitsForUser,
+				GitOps:  StallsAtOnce,
+			},
+		},
+		{
 			Code:  "MSSQL1025",
 			Name:  "InvisibleCharacter",
 			Title: "Invisible character in a password",

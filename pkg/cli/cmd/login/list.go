@@ -66,6 +66,9 @@ func tabulate(items []Item) [][]string {
 	return rows
 }
 
+// warningReasons are the reasons of a login that is ready, but can still fail its user.
+var warningReasons = []string{v1alpha1.ReasonWaitingForSchema, v1alpha1.ReasonInvisibleCharacter}
+
 // newItem converts a SQLServerLogin to its entry in `login list`: the declared and the actual access, the connection
 // Secret, and whether the login is ready.
 func newItem(login *v1alpha1.SQLServerLogin) Item {
@@ -95,7 +98,7 @@ func newItem(login *v1alpha1.SQLServerLogin) Item {
 	case ready == nil:
 		item.Reason = "NotChecked"
 		item.Message = "the operator has not checked the login yet"
-	case ready.Status == "True" && ready.Reason != v1alpha1.ReasonWaitingForSchema:
+	case ready.Status == "True" && !slices.Contains(warningReasons, ready.Reason):
 		item.Ready = true
 	default:
 		item.Ready = ready.Status == "True"

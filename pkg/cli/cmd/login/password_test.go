@@ -34,3 +34,19 @@ func TestAdd_RefusesAPasswordWithAMarkBeforeItWrites(t *testing.T) {
 		t.Errorf("the user reads %q", stderr)
 	}
 }
+
+func TestList_ShowsAnInvisibleCharacterInThePassword(t *testing.T) {
+	t.Parallel()
+
+	login := web()
+	login.Status.Conditions = []metav1.Condition{
+		{Type: "Ready", Status: "True", Reason: "InvisibleCharacter", ObservedGeneration: 1},
+	}
+
+	a := clitest.Start(t)
+	a.Add(t, sales(), login)
+
+	if _, out, _ := run(t, a, "login", "list", "sales"); !strings.Contains(out, "InvisibleCharacter") {
+		t.Error(out)
+	}
+}
