@@ -92,17 +92,28 @@ func resolveNamesInFlags(cmd *cobra.Command) error {
 			continue
 		}
 
-		name, err := resolver.resolve(flag.Value.String())
-		if err != nil {
-			return err
-		}
-
-		if err := replaceValue(flag, name); err != nil {
+		if err := resolveValues(flag, resolver.resolve); err != nil {
 			return err
 		}
 	}
 
 	return nil
+}
+
+// resolveValues replaces each value of a flag with what resolve makes of it.
+func resolveValues(flag *pflag.Flag, resolve func(text string) (string, error)) (err error) {
+	values := arguments.ValuesOf(flag)
+	for i := range values {
+		if values[i], err = resolve(values[i]); err != nil {
+			return err
+		}
+	}
+
+	if list, ok := flag.Value.(pflag.SliceValue); ok {
+		return list.Replace(values)
+	}
+
+	return replaceValue(flag, values[0])
 }
 
 // replaceValue replaces the value that the user has given to a flag, even if the flag refuses a second value.

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"os"
@@ -101,6 +102,10 @@ Every verb works in the namespace of the current context unless you set -n.`,
 	sharedFlags.StringVar(&color, "color", color, "Use color: auto, always or never")
 	sharedFlags.BoolVar(&s.ASCII, "ascii", s.ASCII, "Print only ASCII characters")
 
+	var clientLogLevel int
+	sharedFlags.IntVar(&clientLogLevel, "client-log-level", 0,
+		"Log level of the Kubernetes client, like -v of kubectl; 6, the highest, shows each request")
+
 	// pluginVerb puts a verb into a group of the help text, and gives it the shared flags and the checks before a run.
 	pluginVerb := func(cmd *cobra.Command, group string) *cobra.Command {
 		cmd.GroupID = group
@@ -113,6 +118,14 @@ Every verb works in the namespace of the current context unless you set -n.`,
 			discardControllerRuntimeLogs(s)
 
 			if err := setColorMode(s, color); err != nil {
+				return err
+			}
+
+			if err := setClientLogLevel(s, clientLogLevel); err != nil {
+				return err
+			}
+
+			if err := cmp.Or(checkSQLNames(c, args), checkNeededSwitches(c)); err != nil {
 				return err
 			}
 
@@ -144,6 +157,8 @@ Every verb works in the namespace of the current context unless you set -n.`,
 	help.AddTo(root, s, sharedFlags)
 	markArgumentErrorsAsUsage(root)
 	unifyDryRun(root)
+	refuseSecondTargets(root, sharedFlags)
+	explainInterruptions(root, f)
 
 	return root
 }
@@ -234,6 +249,13 @@ func explainFlagError(cmd *cobra.Command, err error) error {
 	if e, ok := errors.AsType[*pflag.InvalidValueError](err); ok && e.GetFlag().Name == "dry-run" {
 		return exit.Errorf(exit.Usage, "use --dry-run alone",
 			"--dry-run of %s takes no value other than client or none", cmd.CommandPath())
+	}
+
+	if e, ok := errors.AsType[*pflag.NotExistError](
+		err,
+	); ok && e.GetSpecifiedName() == "v" &&
+		e.GetSpecifiedShortnames() == "" {
+		return exit.With(exit.Usage, "to see the requests to the API server, use --client-log-level 6", err)
 	}
 
 	return exit.With(exit.Usage, fmt.Sprintf("see %s --help", cmd.CommandPath()), rewordParseError(err))

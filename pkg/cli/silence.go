@@ -1,9 +1,15 @@
 package cli
 
 import (
+	"flag"
+	"strconv"
+
 	"github.com/go-logr/logr"
+	"k8s.io/klog/v2"
+	"k8s.io/klog/v2/textlogger"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/terminal/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/terminal/iostreams"
 )
 
@@ -18,4 +24,28 @@ func discardControllerRuntimeLogs(s *iostreams.IOStreams) {
 	}
 
 	log.SetLogger(logr.Discard())
+}
+
+// maxClientLogLevel shows the address and the status of each request. Above it, client-go also prints headers and
+// bodies, which hold tokens and the content of Secrets.
+const maxClientLogLevel = 6
+
+// setClientLogLevel makes client-go log to standard error, unless the level is 0.
+func setClientLogLevel(s *iostreams.IOStreams, level int) error {
+	if level < 0 || level > maxClientLogLevel {
+		return exit.Errorf(exit.Usage, "use 6 to see each request; a higher level would print the content of Secrets",
+			"--client-log-level must be 0 to %d, got %d", maxClientLogLevel, level)
+	}
+
+	if level == 0 {
+		return nil
+	}
+
+	klog.SetLogger(textlogger.NewLogger(textlogger.NewConfig(textlogger.Verbosity(level), textlogger.Output(s.ErrOut))))
+
+	// klog has a level of its own in front of the logger, and offers it only as a flag.
+	var klogFlags flag.FlagSet
+	klog.InitFlags(&klogFlags)
+
+	return klogFlags.Set("v", strconv.Itoa(level))
 }

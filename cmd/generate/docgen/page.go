@@ -150,7 +150,7 @@ func SharedFlags(root *cobra.Command) []Flag {
 func sharedFlagNames() map[string]bool {
 	set := pflag.NewFlagSet("kubeconfig", pflag.ContinueOnError)
 	genericclioptions.NewConfigFlags(true).AddFlags(set)
-	shared := map[string]bool{"color": true, "ascii": true, "help": true}
+	shared := map[string]bool{"color": true, "ascii": true, "client-log-level": true, "help": true}
 	set.VisitAll(func(f *pflag.Flag) { shared[f.Name] = true })
 
 	return shared

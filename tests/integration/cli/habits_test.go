@@ -243,7 +243,7 @@ func TestHabits_FlagsAndReplicasTakeQualifiedNames(t *testing.T) {
 	for _, test := range []struct{ path, typed, flag, want string }{
 		{path: "failover", typed: "sales --to pod/sales-1", flag: "to", want: "sales-1"},
 		{path: "failover", typed: "sqlag/sales --confirm sqlag/sales", flag: "confirm", want: "sales"},
-		{path: "sql", typed: "sales --replica replica/sales-1", flag: "replica", want: "sales-1"},
+		{path: "sql", typed: "sales --replica replica/sales-1", flag: "replica", want: "[sales-1]"},
 		{path: "cutover", typed: "sales --source-name sqlag/old", flag: "source-name", want: "old"},
 		{path: "cutover", typed: "sales --source-name east/old", flag: "source-namespace", want: "east"},
 		{path: "create ag", typed: "new --restore-server sqli.kubectl-mssql.io/a", flag: "restore-server", want: "a"},

@@ -112,6 +112,7 @@ func sharedFlags() *pflag.FlagSet {
 	genericclioptions.NewConfigFlags(true).AddFlags(shared)
 	shared.String("color", "", "")
 	shared.Bool("ascii", false, "")
+	shared.Int("client-log-level", 0, "")
 
 	return shared
 }

@@ -206,3 +206,20 @@ func TestSQL_OnATerminalCtrlCCancelsTheQueryAndNotTheSession(t *testing.T) {
 		t.Errorf("exit status %d", code)
 	}
 }
+
+func TestSQL_RunsOnEachReplicaInTurn(t *testing.T) {
+	t.Parallel()
+	env := sqlServer(t) // Only demo-0 can be reached.
+	both := []string{"--replica", "pod/demo-0", "--replica", "demo-1"}
+
+	code, out, errOut := runSQL(t, env, append(both, "-Q", "SELECT 41 + 1")...)
+	if code == 0 || !strings.Contains(out, "42") || !strings.Contains(errOut, "stopped on demo-1; done on demo-0") {
+		t.Errorf("exit %d: %s%s", code, out, errOut)
+	}
+
+	for _, refused := range []string{"--replica=demo-9", "--replica=", "--output=json"} {
+		if code, out, errOut := runSQL(t, env, append(both, refused, "-Q", "SELECT 1")...); code == 0 || out != "" {
+			t.Errorf("%s: exit %d: %s%s", refused, code, out, errOut)
+		}
+	}
+}

@@ -16,24 +16,29 @@ import (
 // --name", which takes precedence.
 const (
 	// counted flags carry input, and use every value.
-	counted = `input-file, query, variable, init, patch, role, grant, without, backup-exclude, encrypt-databases, restore-database, image-pull-secret, watch-namespaces,
-		architectures, build-from, certificate-secret, node-selector, tolerations, preferred-primary, as-group, as-user-extra, create ag --database, login add --database`
-	// single flags carry input of which the verb can use only one, and refuse a second. See arguments.Once.
-	single = `ca-file, source-ca-file, password-file, recovery-key-file, from, source, source-url, path, archive, restore-from, restore-archive, restore-server,
-		name, keep-until, backup, restore-backup,
-		restore --database, backup create --database, backup list --database, database import --database,
-		backup download --database`
-	// settings carry no input. The last value wins, so that a command line can override an alias.
-	settings = `as, as-uid, cache-dir, certificate-authority, client-certificate, client-key, cluster, context, kubeconfig, namespace, proxy-url, request-timeout, server,
-		tls-server-name, token, user, color, output, template, confirm, dry-run, reason, operator-namespace, encoding, replica, login, target-login, to,
-		allow-data-loss, new-name, cpu, cpu-limit, memory, file, dir, record, level, log-level, until, for, at, profile, durability,
-		image, image-pull-policy, registry, create-pull-secret, edition, sa-secret, storage, storage-class, max-storage, log-storage, log-storage-class, max-log-storage,
-		tempdb-storage, tempdb-storage-class, max-tempdb-storage, backup-storage, backup-storage-class, max-backup-storage,
-		store, endpoint, region, addressing-style, backup-store, backup-endpoint, backup-region, backup-addressing-style, backup-mode, backup-secret,
-		backup-ca-configmap, backup-full-schedule, backup-differential-schedule, backup-recovery-public-key, backup-if-archive-exists, backup-recovery-key-secret, restore-endpoint, restore-region,
-		restore-addressing-style, restore-secret, restore-ca-configmap, restore-at, restore-jobs, restore-ignore-archive, recovery-key-secret,
-		source-endpoint, source-region, source-addressing-style, source-secret, source-ca-configmap, source-context, source-namespace, source-name,
-		source-certificate-name, restart-window, selector, variables, sql --database`
+	counted = `input-file, query, variable, init, patch, role, grant, without, backup-exclude, encrypt-databases,
+		restore-database, image-pull-secret, watch-namespaces, architectures, build-from, certificate-secret,
+		node-selector, tolerations, preferred-primary, as-group, as-user-extra,
+		create ag --database, login add --database, sql --replica`
+	// single flags name a target of which the verb can use only one, and refuse a second. See arguments.Once.
+	single = `ca-file, source-ca-file, password-file, recovery-key-file, from, source, source-url, path, archive,
+		restore-from, restore-archive, restore-server, name, keep-until, backup, restore-backup, database,
+		replica, login, target-login, to, new-name, file, dir, at, create-pull-secret, sa-secret, store, selector,
+		backup-store, backup-secret, backup-ca-configmap, backup-recovery-public-key, backup-recovery-key-secret,
+		restore-secret, restore-ca-configmap, restore-at, restore-ignore-archive, recovery-key-secret,
+		source-secret, source-ca-configmap, source-context, source-namespace, source-name, source-certificate-name`
+	// settings name no target. The last value wins, so that a command line can override an alias.
+	settings = `as, as-uid, cache-dir, certificate-authority, client-certificate, client-key, cluster, context,
+		kubeconfig, namespace, proxy-url, request-timeout, server, tls-server-name, token, user, color,
+		output, template, confirm, dry-run, reason, operator-namespace, encoding, allow-data-loss,
+		cpu, cpu-limit, memory, record, level, log-level, until, for, profile, durability,
+		image, image-pull-policy, registry, edition, storage, storage-class, max-storage,
+		log-storage, log-storage-class, max-log-storage, tempdb-storage, tempdb-storage-class, max-tempdb-storage,
+		backup-storage, backup-storage-class, max-backup-storage, endpoint, region, addressing-style,
+		backup-endpoint, backup-region, backup-addressing-style, backup-mode, backup-full-schedule,
+		backup-differential-schedule, backup-if-archive-exists, restore-endpoint, restore-region,
+		restore-addressing-style, restore-jobs, source-endpoint, source-region, source-addressing-style,
+		restart-window, variables`
 )
 
 func classOf(verb, flag string) string {
@@ -89,6 +94,8 @@ func TestFlags_GivenTwiceDropNoInput(t *testing.T) {
 			}
 		})
 	}
+
+	t.Logf("%d commands, %d flags", len(verbs(t)), seen)
 
 	if seen < 500 {
 		t.Errorf("only %d flags were found", seen)

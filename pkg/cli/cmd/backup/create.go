@@ -73,7 +73,6 @@ It has the databases of the primary, each as of the end of its own backup.`,
 		"Name by which the backup is listed and restored; needs --keep-until")
 	cmd.Flags().StringVar(&o.keepUntil, "keep-until", "",
 		"Last day on which the named backup is kept, such as 2030-06-30 in your terminal's zone, or a time in RFC 3339")
-	arguments.Once(cmd.Flags(), "database", "name", "keep-until")
 	complete.Flag(cmd, "name")
 	complete.Flag(cmd, "keep-until")
 

@@ -91,7 +91,6 @@ The backups of master and msdb need the recovery key, from the server's Secret o
 		"File with the recovery key, for master and msdb; by default the key in the server's Secret")
 	flags.BoolVarP(&o.quiet, "quiet", "q", false, "Suppress progress output")
 	flags.BoolVar(&o.dryRun, "dry-run", false, "Show what would be downloaded; write nothing")
-	arguments.Once(flags, "database", "archive", "backup", "recovery-key-file")
 
 	complete.Flag(cmd, "at", "latest")
 	complete.Flag(cmd, "backup")

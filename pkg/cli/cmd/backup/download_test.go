@@ -34,7 +34,7 @@ func TestDownload_RefusesBadInputAndWritesNothing(t *testing.T) {
 	command := "backup download sales-k3v9x2 --to " + to + b.flags
 
 	run(t, nil, command).want(t, exit.Usage, "--database must name")
-	run(t, nil, command+" -d db0 --to=").want(t, exit.Usage, "--to must name")
+	run(t, nil, "backup download sales-k3v9x2 -d db0 --to="+b.flags).want(t, exit.Usage, "--to must name")
 	run(t, nil, command+" -d db0 --at=").want(t, exit.Usage, "--at")
 	run(t, nil, command+" -d db0 --at 14:00 --backup b").want(t, exit.Usage, "--backup")
 	run(t, nil, command+" -d db0 --archive sales-k3v9x2a").want(t, exit.Usage, "--archive must not")

@@ -69,7 +69,6 @@ folder with the backups of one group or instance.
 	o.access.AddTo(cmd)
 	cmd.Flags().StringVarP(&o.database, "database", "d", "",
 		"Show only the database with exactly this name, and all of its history")
-	arguments.Once(cmd.Flags(), "database")
 	cmd.Flags().BoolVarP(&o.Verbose, "verbose", "v", false, "Show each database, also those that are alike")
 
 	return cmd

@@ -40,7 +40,6 @@ A weekly, monthly or yearly backup is not replaced by another one of its period.
 	}
 	o.AddTo(cmd, 0)
 	cmd.Flags().StringVar(&o.namedBackup.Name, "name", "", "Name of the backup, as backup list shows it (required)")
-	arguments.Once(cmd.Flags(), "name")
 	complete.Flag(cmd, "name")
 
 	return cmd

@@ -116,10 +116,9 @@ func TestList_ReadsAStoreWithoutACluster(t *testing.T) {
 	check(t, b.Delete(t.Context(), b.keys(t, "sales-k3v9x2/data/")[3]))
 	run(t, nil, "backup list sales-k3v9x2"+b.flags).want(t, exit.OK, "! cannot use", "(12h ago)")
 	run(t, nil, "backup list sales-typo"+b.flags).want(t, exit.NotFound, "no archive sales-typo")
-	run(t, nil,
-		"backup list"+b.flags+" --store s3://sql/other").want(t, exit.NotFound, "there is no archive in s3://sql/other")
-	run(t, nil,
-		"backup list"+b.flags+" --store s3://other").want(t, exit.NotFound, "has no bucket other", "correct --store")
+	listIn := func(url string) string { return "backup list" + strings.Replace(b.flags, "s3://sql/prod", url, 1) }
+	run(t, nil, listIn("s3://sql/other")).want(t, exit.NotFound, "there is no archive in s3://sql/other")
+	run(t, nil, listIn("s3://other")).want(t, exit.NotFound, "has no bucket other", "correct --store")
 	run(t, nil, "backup list"+strings.TrimSuffix(b.flags, b.ca)).want(t, exit.Unexpected, "with --ca-file")
 	check(t, b.Put(t.Context(), "sales-k3v9x2/archive.json", []byte(`{"formatVersion":99}`)))
 	run(t, nil, "backup list"+b.flags).want(t, exit.Unexpected, "Archive sales-k3v9x2 cannot be read",

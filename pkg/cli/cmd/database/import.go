@@ -101,7 +101,6 @@ With --follow the database stays RESTORING and takes each new backup in the sour
 	flags.StringVar(&o.from.Source, "source", "",
 		"Entry of the server's spec.sources to import from; --source-url declares it")
 	flags.StringVar(&o.from.Path, "path", "", "Folder or file in the source; by default all of it")
-	arguments.Once(flags, "database", "source", "path")
 	flags.BoolVar(&o.from.Follow, "follow", false, "Keep taking new backups from the source until database cutover")
 	flags.BoolVar(&o.from.EnableBroker, "enable-broker", false,
 		"Turn Service Broker on, for queues and query notifications; a group refuses that later")

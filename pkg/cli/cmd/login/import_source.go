@@ -44,7 +44,6 @@ func (s *source) addFlags(flags *pflag.FlagSet) {
 		"PEM file with the authority of the source's certificate; this machine's authorities by default")
 	flags.StringVar(&s.certificateName, "source-certificate-name", "",
 		"Name in the source's certificate, if it is not that of --from")
-	arguments.Once(flags, "from", "password-file", "source-ca-file")
 	flags.BoolVar(&s.trustCertificate, "trust-source-certificate", false,
 		"Accept any certificate of the source; an attacker on the network can then read its password and the hashes")
 	flags.BoolVar(&s.oldTLS, "allow-old-tls", false,

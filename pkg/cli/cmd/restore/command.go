@@ -82,7 +82,6 @@ The plan is shown and checked before anything is created. Ctrl-C leaves the rest
 	flags.StringVar(&o.archive, "archive", "",
 		"Earlier archive of this server to restore from; the current one by default")
 	flags.StringVar(&o.backup, "backup", "", "Named backup to restore, in the place of a moment")
-	arguments.Once(flags, "database", "archive", "backup")
 	flags.BoolVar(&o.replace, "replace", false,
 		"Put the restored database in the place of the live one, which stays read-only under another name")
 	complete.Flag(cmd, "at", "latest")

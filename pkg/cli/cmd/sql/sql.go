@@ -38,11 +38,13 @@ const loginTimeout = 20 * time.Second
 type Options struct {
 	Name     string
 	Encoding string
-	Replica  string
 	Database string
 	Login    string
 	Output   string
 	Timeout  time.Duration
+	// Replicas has each --replica. Replica is the one of the present session, or "" for the primary.
+	Replicas []string
+	Replica  string
 	// Outside asks for a session with the server itself, not inside its contained group.
 	Outside bool
 	// ForSpreadsheet defuses the cells of CSV output that a spreadsheet would take for formulas.
@@ -55,6 +57,7 @@ type Options struct {
 	Queries, Files []string
 
 	program        string // how the user calls the plugin
+	password       string
 	contained      ag.Contained
 	variables      sqlcmd.Variables
 	connectionLost error // ended the connection of an interactive session
@@ -101,6 +104,9 @@ file, or off), except those that contain a password.`,
   # two scripts with GO lines, in one session
   %[1]s sql demo -d orders -i schema.sql -i data.sql
 
+  # on two replicas, one after the other
+  %[1]s sql demo --replica demo-0 --replica demo-1 -i server.sql
+
   # a deployment script with a variable
   %[1]s sql demo -i deploy.sql -v DatabaseName=orders
 
@@ -126,7 +132,8 @@ file, or off), except those that contain a password.`,
 		"Replace $(Name): auto (if the script or -v defines a variable), on (also from the environment) or off")
 	flags.StringVar(&o.Encoding, "encoding", "",
 		"Encoding or code page of a file that is not UTF-8 and has no byte order mark, such as windows-1252")
-	flags.StringVar(&o.Replica, "replica", "", "Replica to use; the primary by default")
+	flags.StringArrayVar(&o.Replicas, "replica", nil,
+		"Replica to use; the primary by default. Repeat it to run a script on each in turn")
 	flags.StringVarP(&o.Database, "database", "d", "", "Database to use; the default database of the login otherwise")
 	flags.BoolVar(&o.Outside, "outside", false, "Connect to the server itself, not inside its contained group")
 	flags.StringVar(&o.Login, "login", "sa", "Login name")
@@ -150,16 +157,30 @@ func (o *Options) Run(ctx context.Context) error {
 	}
 
 	interactive := o.Streams.StdinTTY && len(o.Queries)+len(o.Files) == 0
-	var loaded *script
-	if !interactive {
-		var err error
-		if loaded, err = o.loadScript(ctx); err != nil {
-			return err
-		}
-
-		defer loaded.files.Close()
+	if err := o.parseReplicas(interactive); err != nil {
+		return err
 	}
 
+	if interactive {
+		return o.runSession(ctx, nil)
+	}
+
+	loaded, err := o.loadScript(ctx)
+	if err != nil {
+		return err
+	}
+
+	defer loaded.files.Close()
+
+	if len(o.Replicas) > 1 {
+		return o.runOnEachReplica(ctx, loaded)
+	}
+
+	return o.runSession(ctx, loaded)
+}
+
+// runSession connects to one server, and runs a script, or an interactive session if there is none.
+func (o *Options) runSession(ctx context.Context, loaded *script) error {
 	conn, pod, closeAll, err := o.openConnection(ctx)
 	if err != nil {
 		return err
@@ -175,7 +196,7 @@ func (o *Options) Run(ctx context.Context) error {
 		return fmt.Errorf("the connection to %s cannot return results", pod)
 	}
 
-	if interactive {
+	if loaded == nil {
 		err = o.runInteractive(ctx, stream, pod)
 	} else {
 		err = o.runScript(ctx, stream, loaded)
@@ -342,12 +363,13 @@ func (o *Options) openConnection(ctx context.Context) (mssql.Conn, string, func(
 		return nil, "", nil, err
 	}
 
-	password, err := o.readPassword(ctx, kube, namespace, server.saSecret, server.saSecretKey)
-	if err != nil {
-		return nil, "", nil, err
+	if o.password == "" { // It is asked for only once, however many replicas follow.
+		if o.password, err = o.readPassword(ctx, kube, namespace, server.saSecret, server.saSecretKey); err != nil {
+			return nil, "", nil, err
+		}
 	}
 
-	conn, closeAll, err := o.dialThroughTunnel(ctx, kube, config, namespace, server, password)
+	conn, closeAll, err := o.dialThroughTunnel(ctx, kube, config, namespace, server, o.password)
 	if err != nil {
 		return nil, "", nil, err
 	}

@@ -5,7 +5,9 @@ package factory
 import (
 	"errors"
 	"fmt"
+	"net/http"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
@@ -56,6 +58,8 @@ type Kube struct {
 	flags *genericclioptions.ConfigFlags
 	name  string
 	serverClock
+	// changeSent is shared with the factories of Other.
+	changeSent *atomic.Bool
 
 	mu     sync.Mutex
 	config *rest.Config
@@ -64,7 +68,7 @@ type Kube struct {
 
 // New makes a Factory over the kubeconfig flags.
 func New(flags *genericclioptions.ConfigFlags, name string) *Kube {
-	return &Kube{flags: flags, name: name}
+	return &Kube{flags: flags, name: name, changeSent: &atomic.Bool{}}
 }
 
 // Name implements Factory.
@@ -117,6 +121,9 @@ func (k *Kube) restConfig() (*rest.Config, error) {
 	}
 
 	config.Wrap(k.wrapTransport)
+	config.Wrap(func(next http.RoundTripper) http.RoundTripper {
+		return changeRecorder{next: next, changeSent: k.changeSent}
+	})
 	k.config = config
 
 	return config, nil

@@ -12,5 +12,5 @@ func (k *Kube) Other(context, namespace string) Factory {
 	flags.Context = &context
 	flags.Namespace = &namespace
 
-	return New(flags, k.name)
+	return &Kube{flags: flags, name: k.name, changeSent: k.changeSent}
 }

@@ -9,10 +9,8 @@ import (
 // OfFlag turns a parsed flag back into command-line arguments, such as --name=value, under the given name. A list
 // yields one argument for each value.
 func OfFlag(name string, flag *pflag.Flag) (args []string) {
-	values := []string{flag.Value.String()}
-	if list, ok := flag.Value.(pflag.SliceValue); ok {
-		values = list.GetSlice()
-	} else if flag.Value.Type() == "stringToString" { // A map prints itself in brackets.
+	values := ValuesOf(flag)
+	if flag.Value.Type() == "stringToString" { // A map prints itself in brackets.
 		values[0] = strings.Trim(values[0], "[]")
 	}
 
@@ -31,4 +29,13 @@ func OfFlag(name string, flag *pflag.Flag) (args []string) {
 	}
 
 	return args
+}
+
+// ValuesOf returns each value of a flag that takes a list, or the one value of any other flag.
+func ValuesOf(flag *pflag.Flag) []string {
+	if list, ok := flag.Value.(pflag.SliceValue); ok {
+		return list.GetSlice()
+	}
+
+	return []string{flag.Value.String()}
 }

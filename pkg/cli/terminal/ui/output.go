@@ -77,6 +77,11 @@ func (o *Output) JSONOrYAML() bool { return o.Format() == "json" || o.Format() =
 // Validate refuses an unknown format before anything is read or changed.
 func (o *Output) Validate() error {
 	if o.IsText() || o.JSONOrYAML() || o.Format() == "name" {
+		if *o.printFlags.TemplatePrinterFlags.TemplateArgument != "" {
+			return exit.Errorf(exit.Usage, "use it with -o go-template or -o jsonpath",
+				"--template has no effect on this output format")
+		}
+
 		return nil
 	}
 

@@ -32,7 +32,6 @@ func (a *Access) AddTo(cmd *cobra.Command) {
 	a.StoreFlags.AddTo(cmd, "")
 	cmd.Flags().StringVar(&a.caFile, "ca-file", "",
 		"File with the CA certificate of the store, if no public CA has signed its certificate")
-	arguments.Once(cmd.Flags(), "ca-file")
 }
 
 // Given reports whether any of the flags is on the command line.

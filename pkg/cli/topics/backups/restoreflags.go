@@ -12,7 +12,6 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/archive"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/terminal/arguments"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/terminal/cmdline"
 )
 
@@ -70,7 +69,6 @@ func (f *RestoreFlags) AddTo(cmd *cobra.Command) {
 		"Secret that has the recovery key of the backups in its entry "+v1alpha1.RecoveryKeyPrivate)
 	flags.BoolVar(&f.sameStore, SameStoreFlag, false,
 		"Back up to the store of --restore-from, into a new archive; --backup-secret can name other keys for it")
-	arguments.Once(flags, "restore-from", "restore-archive", "restore-server", "restore-backup", "recovery-key-file")
 	offerCompletions(cmd, "restore-jobs", string(v1alpha1.JobsDisabled), string(v1alpha1.JobsEnabled))
 }
 

@@ -6,7 +6,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/terminal/arguments"
 )
 
 // SourceFlags are the flags --source-… that describe an entry of spec.sources.
@@ -26,7 +25,6 @@ func (f *SourceFlags) AddTo(cmd *cobra.Command) {
 		"Secret with the keys of that store; without one, the pods' cloud identity is used")
 	flags.StringVar(&f.ca, "source-ca-configmap", "",
 		"ConfigMap with the CA certificate of that store, as NAME or NAME/KEY")
-	arguments.Once(cmd.Flags(), "source-url")
 }
 
 // Store returns the store that the flags describe, or nil without them.
