@@ -197,7 +197,7 @@ func (r refusal) applies(cmd *cobra.Command) string {
 
 	subject := r.verb
 	for _, m := range regexp.MustCompile(`--([a-z-]+)`).FindAllStringSubmatch(r.sample, -1) {
-		if !cmd.Flags().Changed(m[1]) {
+		if !cmd.Flags().Changed(m[1]) || (m[1] == "role" && eachRoleNamesItsDatabase(cmd)) {
 			return ""
 		}
 
@@ -209,6 +209,11 @@ func (r refusal) applies(cmd *cobra.Command) string {
 	}
 
 	return subject + " needs --" + strings.ReplaceAll(r.unless, " ", " or --")
+}
+
+func eachRoleNamesItsDatabase(cmd *cobra.Command) bool {
+	roles, _ := cmd.Flags().GetStringArray("role")
+	return !slices.ContainsFunc(roles, func(role string) bool { return !strings.Contains(role, ":") })
 }
 
 func TestRefusals_AreThoseOfTheVerbs(t *testing.T) {
