@@ -110,7 +110,7 @@ var notInBadReasons = map[string]string{
 		"Conflict ServerUnavailable LoginInProgress WaitingForDatabase PasswordDiffers " +
 		"Renamed RoleRefused StatementFailed InitBlocked " +
 		"InitFailed WaitingForUpload Importing ImportBlocked ImportFailed Following ImportGap ImportNeedsCertificate " +
-		"RestoreStalled WaitingForLastBackup NotFollowing LoginRefused SecretRefused " +
+		"RestoreStalled WaitingForLastBackup NotFollowing LoginRefused SecretRefused PasswordNotText " +
 		"DatabaseUnsafe Replacing Restoring RestoreBlocked RestoreFailed DatabaseExists DatabaseUnusable " +
 		"DatabaseOffline DatabaseRecovering MasterKeyReady MasterKeyBlocked",
 }
