@@ -251,10 +251,8 @@ func explainFlagError(cmd *cobra.Command, err error) error {
 			"--dry-run of %s takes no value other than client or none", cmd.CommandPath())
 	}
 
-	if e, ok := errors.AsType[*pflag.NotExistError](
-		err,
-	); ok && e.GetSpecifiedName() == "v" &&
-		e.GetSpecifiedShortnames() == "" {
+	unknown, isUnknown := errors.AsType[*pflag.NotExistError](err)
+	if isUnknown && unknown.GetSpecifiedName() == "v" && unknown.GetSpecifiedShortnames() == "" {
 		return exit.With(exit.Usage, "to see the requests to the API server, use --client-log-level 6", err)
 	}
 

@@ -80,13 +80,8 @@ func checkNeededSwitches(cmd *cobra.Command) error {
 	} {
 		needed := cmd.Flag(pair.needs)
 		if cmd.Flags().Changed(pair.flag) && needed != nil && needed.Value.String() == "false" {
-			return exit.Errorf(
-				exit.Usage,
-				"add --"+pair.needs+", or leave it out",
-				"--%s needs --%s",
-				pair.flag,
-				pair.needs,
-			)
+			return exit.Errorf(exit.Usage, "add --"+pair.needs+", or leave it out",
+				"--%s needs --%s", pair.flag, pair.needs)
 		}
 	}
 

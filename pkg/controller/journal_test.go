@@ -2,6 +2,7 @@ package controller
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"testing"
@@ -14,7 +15,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
-func TestJournal_KeepsACrashOfADeletedPodAndAChangeWithItsFieldManager(t *testing.T) {
+func TestJournal_OutlivesPodsAndObjectsAndNamesTheFieldManager(t *testing.T) {
 	t.Parallel()
 
 	a := needAPIServer(t)
@@ -48,12 +49,17 @@ func TestJournal_KeepsACrashOfADeletedPodAndAChangeWithItsFieldManager(t *testin
 		t.Fatal(err)
 	}
 
+	database := object(t, "kind: SQLServerDatabase\nmetadata: {name: web}\nspec: {serverRef: {name: shop}}", ns)
+	if err := errors.Join(a.cli.Create(t.Context(), database), a.cli.Delete(t.Context(), database)); err != nil {
+		t.Fatal(err)
+	}
+
 	patch := client.RawPatch(types.MergePatchType, []byte(`{"spec":{"priorityClassName":"high"}}`))
 	if err := a.cli.Patch(t.Context(), instance, patch, client.FieldOwner("kustomize-controller")); err != nil {
 		t.Fatal(err)
 	}
 
-	eventually(t, "both are recorded, and the status is of the new spec", func(context.Context) (bool, string) {
+	eventually(t, "all is recorded, and the status is of the new spec", func(context.Context) (bool, string) {
 		status := a.instance(t, ns, "shop").Status
 
 		var got []string
@@ -62,7 +68,10 @@ func TestJournal_KeepsACrashOfADeletedPodAndAChangeWithItsFieldManager(t *testin
 		}
 
 		slices.Sort(got)
-		want := []string{"shop-0: exit code 137 ", "spec.priorityClassName: high kustomize-controller"}
+		want := []string{
+			"database web: its object was deleted ", "shop-0: exit code 137 ",
+			"spec.priorityClassName: high kustomize-controller",
+		}
 
 		return slices.Equal(got, want) && status.ObservedGeneration == instance.GetGeneration(), fmt.Sprint(got)
 	})

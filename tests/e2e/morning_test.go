@@ -90,8 +90,6 @@ func TestDayTwoMorningAfter(t *testing.T) {
 			}
 
 			history := plugin("history", name, "-o", "wide")
-			t.Log(history)
-
 			for _, want := range []string{
 				`object +[^- ]\S* +database \S+-sales: database add \(reason: CHG-1\)`,
 				`request +[^- ]\S* +backup: requested \(reason: CHG-2\)`,

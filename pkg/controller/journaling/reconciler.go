@@ -3,6 +3,7 @@
 package journaling
 
 import (
+	"cmp"
 	"context"
 	"sync"
 	"time"
@@ -10,10 +11,13 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/client-go/util/workqueue"
 	"k8s.io/utils/clock"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/controller"
+	"sigs.k8s.io/controller-runtime/pkg/event"
 	"sigs.k8s.io/controller-runtime/pkg/handler"
 	"sigs.k8s.io/controller-runtime/pkg/source"
 
@@ -27,6 +31,8 @@ import (
 
 // conflictRetryDelay is the wait after another reconciler has written the same status first.
 const conflictRetryDelay = time.Second
+
+type queue = workqueue.TypedRateLimitingInterface[ctrl.Request]
 
 // Reconciler keeps the journals.
 type Reconciler struct {
@@ -62,12 +68,23 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) (err error) {
 
 // WatchKind adds databases or logins to what is recorded. The kind's CRD must be installed.
 func (r *Reconciler) WatchKind(mgr ctrl.Manager, kind declared.Object) error {
-	objects := handler.TypedEnqueueRequestsFromMapFunc(func(_ context.Context, object declared.Object) []ctrl.Request {
+	note := func(object declared.Object, q queue) {
 		key := client.ObjectKey{Namespace: object.GetNamespace(), Name: object.Declaration().Server}
-		return r.remember(key, journal.OfObject(object))
-	})
+		for _, request := range r.remember(key, journal.OfObject(object)) {
+			q.Add(request)
+		}
+	}
 
-	return r.controller.Watch(source.Kind(mgr.GetCache(), kind, objects))
+	return r.controller.Watch(source.Kind(mgr.GetCache(), kind, handler.TypedFuncs[declared.Object, ctrl.Request]{
+		CreateFunc: func(_ context.Context, e event.TypedCreateEvent[declared.Object], q queue) { note(e.Object, q) },
+		UpdateFunc: func(_ context.Context, e event.TypedUpdateEvent[declared.Object], q queue) { note(e.ObjectNew, q) },
+		DeleteFunc: func(_ context.Context, e event.TypedDeleteEvent[declared.Object], q queue) {
+			// An object without a finalizer is gone before it has a time of deletion.
+			deleted, _ := e.Object.DeepCopyObject().(declared.Object) // A copy has the type of its original.
+			deleted.SetDeletionTimestamp(cmp.Or(deleted.GetDeletionTimestamp(), new(metav1.NewTime(r.now()))))
+			note(deleted, q)
+		},
+	}))
 }
 
 // remember keeps entries for the next pass over a server, and returns the request for that pass.
@@ -105,7 +122,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 
 // write sends no request unless the cached server shows that there is something new.
 func (r *Reconciler) write(ctx context.Context, key client.ObjectKey, seen []v1alpha1.JournalEntry) error {
-	now := r.Clock.Now().Truncate(time.Second)
+	now := r.now()
 
 	cached, err := declared.FindServer(ctx, r.Client, key)
 	if err != nil || cached.IsGone ||
@@ -129,3 +146,6 @@ func (r *Reconciler) write(ctx context.Context, key client.ObjectKey, seen []v1a
 
 	return r.Status().Patch(ctx, next.Object(), patch, client.FieldOwner(declared.FieldOwner))
 }
+
+// now returns the time in whole seconds, as the API stores it.
+func (r *Reconciler) now() time.Time { return r.Clock.Now().Truncate(time.Second) }

@@ -130,6 +130,8 @@ func TestRequestsAndFences_AreRecordedWithTheirResult(t *testing.T) {
 	want(t, r.change("status: {lastRequest: {id: r2, kind: restart, result: Refused, reason: Paused, "+
 		"completedAt: '2027-01-10T03:00:00Z'}}"), "request|restart||refused: Paused||")
 
+	want(t, r.change("status: {restore: {phase: Skipped, completedAt: '2027-01-10T03:00:00Z'}}"))
+
 	r.Annotations = map[string]string{v1alpha1.AnnotationFenced: `[{"replica":"shop-0"}]`}
 	want(t, r.look(), "control|fence of shop-0||on||")
 

@@ -85,7 +85,7 @@ func ofServer(view server.View) []v1alpha1.JournalEntry {
 			resultText(result))
 	}
 
-	if restore := view.Status().Restore; restore != nil {
+	if restore := view.Status().Restore; restore != nil && restore.Phase != v1alpha1.ServerRestoreSkipped {
 		entries.add(restore.CompletedAt, v1alpha1.JournalRestore, "all databases",
 			restoreText(string(restore.Phase), restore.RestoredTo))
 	}
