@@ -21,7 +21,7 @@ builds:
   binary: kubectl-mssql
   env: [CGO_ENABLED=0]
   flags: [-trimpath]
-  gcflags: [github.com/kubectl-mssql/kubectl-mssql/pkg/cli/...=-l]
+  gcflags: [github.com/kubectl-mssql/kubectl-mssql/pkg/c...=-l]
   ldflags:
   - -s -w -funcalign=4
     -X github.com/kubectl-mssql/kubectl-mssql/pkg/version.version={{ .Version }}

@@ -9,7 +9,7 @@ COMMIT     := $(shell git rev-parse --short HEAD 2>/dev/null)
 DATE       := $(shell git log -1 --format=%cI 2>/dev/null)
 PKG        := github.com/kubectl-mssql/kubectl-mssql
 LDFLAGS    := -s -w -funcalign=4 -X $(PKG)/pkg/version.version=$(VERSION) -X $(PKG)/pkg/version.commit=$(COMMIT) -X $(PKG)/pkg/version.date=$(DATE)
-GOBUILD    := CGO_ENABLED=0 go build -trimpath -gcflags '$(PKG)/pkg/cli/...=-l' -ldflags '$(LDFLAGS)'
+GOBUILD    := CGO_ENABLED=0 go build -trimpath -gcflags '$(PKG)/pkg/c...=-l' -ldflags '$(LDFLAGS)'
 # With the flags of the build, programs and tests take their packages from the same entries of the build cache.
 GORUN      := CGO_ENABLED=0 go run -trimpath
 GOTEST     := CGO_ENABLED=0 go test -trimpath -vet=off

@@ -51,7 +51,7 @@ command -v go >/dev/null || refuse "Go is not installed" "install version $(awk 
 
 # compile builds packages into a folder, and counts those that go build names. With fewer garbage collections, the compiler is faster.
 compile() {
-  { CGO_ENABLED=0 GOGC=400 GOMEMLIMIT=1GiB go build -v -trimpath -gcflags "$(go list -m)/pkg/cli/...=-l" -ldflags "$ldflags" -o "$@" 2>&1 || echo failed; } | {
+  { CGO_ENABLED=0 GOGC=400 GOMEMLIMIT=1GiB go build -v -trimpath -gcflags "$(go list -m)/pkg/c...=-l" -ldflags "$ldflags" -o "$@" 2>&1 || echo failed; } | {
     count=0
     while IFS= read -r line; do
       case $line in

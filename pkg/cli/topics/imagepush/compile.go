@@ -101,8 +101,8 @@ func (p *Pusher) compile(ctx context.Context, dir, architecture string, flags ..
 	// An interrupted Go does not remove its work folder.
 	env = append(env, "GOTMPDIR="+outDir)
 
-	// As in a release, nothing is inlined in the verbs, which makes the program smaller.
-	gcflags := version.Module + "/pkg/cli/...=-l"
+	// As in a release, nothing is inlined in pkg/cli and pkg/controller, which makes the program smaller.
+	gcflags := version.Module + "/pkg/c...=-l"
 
 	args := append([]string{
 		"build", "-trimpath", "-buildmode=exe", "-gcflags", gcflags, "-ldflags", ldflags, "-o", binary,
