@@ -23,7 +23,8 @@ const (
 	// single flags name a target of which the verb can use only one, and refuse a second. See arguments.Once.
 	single = `ca-file, source-ca-file, password-file, recovery-key-file, from, source, source-url, path, archive,
 		restore-from, restore-archive, restore-server, name, keep-until, backup, restore-backup, database,
-		replica, login, target-login, to, new-name, file, dir, at, create-pull-secret, sa-secret, store, selector,
+		replica, login, target-login, to, new-name, file, dir, at, since-time,
+		create-pull-secret, sa-secret, store, selector,
 		backup-store, backup-secret, backup-ca-configmap, backup-recovery-public-key, backup-recovery-key-secret,
 		restore-secret, restore-ca-configmap, restore-at, restore-ignore-archive, recovery-key-secret,
 		source-secret, source-ca-configmap, source-context, source-namespace, source-name, source-certificate-name`

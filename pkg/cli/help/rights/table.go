@@ -157,6 +157,7 @@ func needsByVerb() map[string]Need {
 				rule("see which databases are declared", v1alpha1.Group, databases, InNamespace, "list"),
 				optional(rule("ask the instance managers which databases they have",
 					"", "pods/proxy", InNamespace, "get")),
+				proxyFallbackRule(), atLevel(Data, webSocketRule()),
 			},
 		},
 		"database add": {
