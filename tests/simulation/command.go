@@ -190,7 +190,9 @@ func (c command) runsStatement(text string) bool {
 func (c command) replicaName() string {
 	switch c.verb {
 	case "sql":
-		return c.flagValue("replica")
+		if replicas, _ := c.flags.GetStringArray("replica"); len(replicas) == 1 {
+			return replicas[0]
+		}
 	case "failover":
 		return c.flagValue("to")
 	case "reinit", "kubectl taint": // a node has the name of its replica

@@ -145,7 +145,8 @@ func effectOfPlugin(args []string, object client.Object) commandEffect {
 	}
 
 	declaresSource := beginsWith("database", "import") && slices.Contains(args, "--source-url")
-	if beginsWith("scale") || beginsWith("resize") || beginsWith("backup", "configure") || declaresSource {
+	if beginsWith("scale") || beginsWith("resize") || beginsWith("patch") || beginsWith("backup", "configure") ||
+		declaresSource {
 		return changesSpec
 	}
 
