@@ -83,7 +83,8 @@ func want(t *testing.T, got []string, wanted ...string) {
 }
 
 func imageManagedBy(manager string) string {
-	return "\nmetadata: {managedFields: [{manager: " + manager + ", fieldsV1: {'f:spec': {'f:image': {}}}}]}"
+	return "\nmetadata: {managedFields: [{manager: creator, fieldsV1: {'f:spec': {}}}, " +
+		"{manager: " + manager + ", fieldsV1: {'f:spec': {'f:image': {}}}}]}"
 }
 
 func TestAChange_NamesThePluginsUserOnlyForThePluginsOwnChange(t *testing.T) {

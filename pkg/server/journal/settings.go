@@ -170,24 +170,31 @@ func shorten(text string) string {
 	return text
 }
 
-// managerOf returns the entry of managedFields that has the field at path, or an empty one.
+// managerOf returns the entry of managedFields that has the field at path, or an empty one. If none names the field
+// itself, it is part of a value that Kubernetes manages as a whole.
 func managerOf(resource *metav1.ObjectMeta, path []string) metav1.ManagedFieldsEntry {
-	for _, manager := range resource.ManagedFields {
-		if manager.FieldsV1 != nil && len(path) > 0 && hasField(manager.FieldsV1.GetRawBytes(), path) {
-			return manager
+	for length := len(path); length > 0; length-- {
+		for _, manager := range resource.ManagedFields {
+			if manager.FieldsV1 != nil && hasField(manager.FieldsV1.GetRawBytes(), path[:length], length < len(path)) {
+				return manager
+			}
 		}
 	}
 
 	return metav1.ManagedFieldsEntry{}
 }
 
-// hasField reports whether a field set, in the format of managedFields, has the field at path. An empty set stands for
-// a whole value.
-func hasField(fieldSet json.RawMessage, path []string) bool {
+// hasField reports whether a field set, in the format of managedFields, has the field at path. With asWhole, the set
+// must list nothing below it.
+func hasField(fieldSet json.RawMessage, path []string, asWhole bool) bool {
 	var members map[string]json.RawMessage
 	if json.Unmarshal(fieldSet, &members) != nil {
 		return false
 	}
 
-	return len(path) == 0 || len(members) == 0 || hasField(members["f:"+path[0]], path[1:])
+	if len(path) == 0 {
+		return !asWhole || len(members) == 0
+	}
+
+	return hasField(members["f:"+path[0]], path[1:], asWhole)
 }

@@ -140,6 +140,7 @@ func renderView(
 			}
 
 			asked := question{database: query.Get("database"), moment: query.Get("at"), now: clock()}
+
 			return answerPage.Render(adviseOnMoment(listed.Timeline, backupStatus.Restorable, target, asked))
 		},
 	}, err
