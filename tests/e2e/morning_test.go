@@ -48,6 +48,7 @@ func TestDayTwoMorningAfter(t *testing.T) {
 			e.signalServer(t, name+"-0", syscall.SIGKILL)
 			eventually(t, "back after the crash", time.Second, 3*time.Minute, func() bool {
 				shown := e.plugin(t, time.Minute, "status", name, "--exit-code", "-n", namespace)
+
 				return shown.code == 0 && strings.Contains(shown.stdout, "Crashes of the last 24 hours") &&
 					e.containerID(t, name+"-0") != crashed
 			})
