@@ -21,7 +21,7 @@ func formatJournal(document rolechanges.Document, width int) string {
 	coverage := fmt.Sprintf("Recorded since %s; the latest %d entries of each kind are kept.\n",
 		humanize.RFC3339(*document.JournalSince), journal.MaxPerKind)
 	if len(document.Journal) == 0 {
-		return "No changes or crashes. " + coverage
+		return "No changes or crashes are recorded.\n  " + coverage
 	}
 
 	table := ui.Table{Header: []string{"WHEN", "KIND", "BY", "WHAT"}}
